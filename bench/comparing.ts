@@ -1,6 +1,6 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import type { SuiteFinding } from '../src/report/conformance/comparison.js';
+import type { SuiteFinding } from '../src/features/services/report/comparison.js';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
 import { pluralize } from '../src/support/pluralize.js';
 import { inTempDir } from '../test/campaigns/temp-dir.js';
@@ -47,7 +47,7 @@ const TARGETS = {
 };
 /** The pairs of updates in thirty/ that share a table. */
 const THIRTY_PAIRS = 80;
-const BIKES = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/compare/bikes/system.yaml');
+const BIKES = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata/compare/bikes/system.yaml');
 const ONE_JOB = ['--jobs', '1'];
 const CHECKOUT_PACKAGES = { NODE_PATH: join(PACKAGE_ROOT, 'node_modules') };
 

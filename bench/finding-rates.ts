@@ -1,13 +1,13 @@
-import { digestRun } from '../src/engine/explore/determinism.js';
-import { generateWithIngredients } from '../src/engine/explore/generate/plans.js';
-import type { GeneratorInputs } from '../src/engine/explore/scenario-source.js';
-import { createSeedTally, listViolatedRules, mergeTally } from '../src/engine/explore/tally.js';
-import { runFirstSeed, type SeedBatchResult } from '../src/engine/explore/try-seeds.js';
-import { hasHostablePrograms } from '../src/engine/explore/user-programs.js';
-import type { ExploreTask } from '../src/engine/explore/worker.js';
-import { runWorkerPool } from '../src/engine/explore/worker-pool.js';
-import { toPortableScenario } from '../src/engine/run/open-system.js';
-import type { Scenario } from '../src/engine/scenario/scenario.js';
+import type { GeneratorInputs } from '../src/features/search/explore/scenario-source.js';
+import { createSeedTally, listViolatedRules, mergeTally } from '../src/features/search/explore/tally.js';
+import { runFirstSeed, type SeedBatchResult } from '../src/features/search/explore/try-seeds.js';
+import type { ExploreTask } from '../src/features/search/explore/worker.js';
+import { generateWithIngredients } from '../src/features/search/generate/plans.js';
+import { digestRun } from '../src/run/determinism.js';
+import { toPortableScenario } from '../src/run/open-system.js';
+import { hasHostablePrograms } from '../src/run/user-programs.js';
+import { runWorkerPool } from '../src/run/worker-pool.js';
+import type { Scenario } from '../src/scenario/scenario.js';
 import { getOrCreate } from '../src/support/collections.js';
 import { treeCpuSeconds } from './tree-cpu.js';
 
@@ -34,7 +34,7 @@ export async function measureRuns(
   const queued: ExploreTask[] = [start];
   let before = 0;
   await runWorkerPool<ExploreTask, SeedBatchResult>({
-    entry: 'src/engine/explore/worker.ts',
+    entry: 'src/features/search/explore/worker.ts',
     jobs: 1,
     isHosting: hosting !== undefined,
     next() {

@@ -1,8 +1,8 @@
 import { createSilentContext } from '../src/app/context.js';
-import { exploreSystem } from '../src/app/explore/explore-system.js';
 import { type OptionFlags, parseRunRequest } from '../src/app/options/run-request.js';
-import { createExplorationCollector } from '../src/engine/explore/collector.js';
-import type { ScenarioSource } from '../src/engine/explore/scenario-source.js';
+import { createExplorationCollector } from '../src/features/search/explore/collector.js';
+import type { ScenarioSource } from '../src/features/search/explore/scenario-source.js';
+import { exploreSystem } from '../src/features/search/session/explore-system.js';
 
 /** Returns the scenarios that `explore SYSTEM --sim` generates with these flags. It runs the pilot, but no seed. */
 export async function planGeneratedSource(system: string, flags: OptionFlags = {}): Promise<ScenarioSource> {

@@ -1,6 +1,6 @@
 import { openBankOf } from '../checkers/analysis/open-bank/calls.js';
-import { linearizability } from '../checkers/linearizability/checker.js';
 import { moneyConservation } from '../checkers/money-conservation/checker.js';
+import { linearizability } from '../checkers/more/linearizability/checker.js';
 import { readYourWrites } from '../checkers/read-your-writes/checker.js';
 import { serializability } from '../checkers/serializability/checker.js';
 import { snapshotConsistency } from '../checkers/snapshot-consistency/checker.js';

@@ -1,13 +1,23 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { saveScenarioDocument } from '../src/app/scenario-files.js';
-import { repeatRun } from '../src/engine/explore/determinism.js';
-import { scenarioOfSeed } from '../src/engine/explore/scenario-source.js';
-import { isRestored, reviewSnapshots, simulateFromSnapshots } from '../src/engine/explore/snapshot-runs.js';
-import { createSeedTally, FINDING_GROUPS, mergeTally, type SeedTally, tallyRun } from '../src/engine/explore/tally.js';
-import { type CheckedRecording, checkInSimulation } from '../src/engine/run/simulate.js';
-import type { Scenario } from '../src/engine/scenario/scenario.js';
-import { discardPooledProcesses } from '../src/runtime/hosts/sim/lockstep/pool.js';
+import {
+  isRestored,
+  reviewSnapshots,
+  simulateFromSnapshots,
+} from '../src/features/clusters/simulated/snapshot-runs.js';
+import { scenarioOfSeed } from '../src/features/search/explore/scenario-source.js';
+import {
+  createSeedTally,
+  FINDING_GROUPS,
+  mergeTally,
+  type SeedTally,
+  tallyRun,
+} from '../src/features/search/explore/tally.js';
+import { discardPooledProcesses } from '../src/features/simulators/lockstep/pool.js';
+import { repeatRun } from '../src/run/determinism.js';
+import { type CheckedRecording, checkInSimulation } from '../src/run/simulate.js';
+import type { Scenario } from '../src/scenario/scenario.js';
 import { groupByKey } from '../src/support/collections.js';
 import { discardCommandCache } from '../src/support/command-cache.js';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';

@@ -1,6 +1,6 @@
-import type { Broker } from '../src/runtime/nats/broker.js';
-import { findNatsServer } from '../src/runtime/nats/find-server.js';
-import { openBroker } from '../src/runtime/nats/open-broker.js';
+import type { Broker } from '../src/nats/broker.js';
+import { findNatsServer } from '../src/nats/find-server.js';
+import { openBroker } from '../src/nats/open-broker.js';
 import { createForwardingRig, createRelayRig, type RelayRig, RIG_NODES, RIG_RUN_ID } from './relaying/rigs.js';
 
 const MESSAGES = 64 * 1024;

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findChecker } from '../checkers/core/run-checkers.js';
-import { RECORDED_SCENARIO_CONTEXT } from '../src/engine/run/open-scenario.js';
-import { runScenario } from '../src/engine/run/run.js';
-import { parseScenario } from '../src/engine/scenario/parse.js';
+import { RECORDED_SCENARIO_CONTEXT } from '../src/run/open-scenario.js';
+import { runScenario } from '../src/run/run.js';
+import { parseScenario } from '../src/scenario/parse.js';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
 import { inTempDir } from '../test/campaigns/temp-dir.js';
 import { benchChecking } from './checking.js';

@@ -1,9 +1,9 @@
 import { sessionAnalysisOf } from '../checkers/analysis/sessions/log.js';
-import { lamportClock } from '../checkers/lamport-clock/checker.js';
-import { monotonicReads } from '../checkers/monotonic-reads/checker.js';
-import { monotonicWrites } from '../checkers/monotonic-writes/checker.js';
+import { lamportClock } from '../checkers/more/lamport-clock/checker.js';
+import { monotonicReads } from '../checkers/more/monotonic-reads/checker.js';
+import { monotonicWrites } from '../checkers/more/monotonic-writes/checker.js';
+import { writesFollowReads } from '../checkers/more/writes-follow-reads/checker.js';
 import { readYourWrites } from '../checkers/read-your-writes/checker.js';
-import { writesFollowReads } from '../checkers/writes-follow-reads/checker.js';
 import { generateBranchBankHistory } from '../test/generators/branch-bank-history.js';
 import { benchChecking } from './checking.js';
 

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { HARNESS } from '../src/history/event.js';
-import { integerIn, keyedRandom, randomSequence } from '../src/runtime/node-api/random.js';
+import { integerIn, keyedRandom, randomSequence } from '../src/hosts/node-api/random.js';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
 import { pluralize } from '../src/support/pluralize.js';
 import { inTempDir } from '../test/campaigns/temp-dir.js';

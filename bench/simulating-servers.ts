@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openSystemFile } from '../src/engine/run/open-system.js';
-import { findMissingServer } from '../src/runtime/members/requirements.js';
+import { findMissingServer } from '../src/features/clusters/members/requirements.js';
+import { openSystemFile } from '../src/run/open-system.js';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
 import { measureCommand } from './measure-command.js';
 

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
-import { explore } from '../src/engine/explore/explore.js';
-import { openScenario } from '../src/engine/run/open-scenario.js';
+import { explore } from '../src/features/search/explore/explore.js';
+import { openScenario } from '../src/run/open-scenario.js';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
 import { SIMULATION_V8_FLAGS } from '../src/support/v8-flags.js';
 import { quantile, startCheckoutWorker } from './compare-checkouts.js';

@@ -1,7 +1,7 @@
 import { consumptionOf } from '../checkers/analysis/consumption.js';
 import { causalDelivery } from '../checkers/causal-delivery/checker.js';
+import { vectorClock } from '../checkers/more/vector-clock/checker.js';
 import { snapshotConsistency } from '../checkers/snapshot-consistency/checker.js';
-import { vectorClock } from '../checkers/vector-clock/checker.js';
 import { generateSnapshotBankHistory } from '../test/generators/snapshot-bank-history.js';
 import { benchChecking } from './checking.js';
 

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type * as RunCheckers from '../../checkers/core/run-checkers.js';
+import type * as Jepsen from '../../src/features/logs/formats/jepsen/read.js';
+import type * as Source from '../../src/features/logs/formats/source.js';
 import type { History } from '../../src/history/history.js';
-import type * as Jepsen from '../../src/history/import/jepsen/read.js';
-import type * as Source from '../../src/history/import/source.js';
 import type * as Read from '../../src/history/io/read.js';
 import { cpuMillisOf } from '../compare-checkouts.js';
 
@@ -21,15 +21,21 @@ export interface CheckingCosts {
 const [folder, file] = process.argv.slice(2) as [string, string];
 const { runCheckers } = (await import(join(folder, 'dist/checkers/core/run-checkers.js'))) as typeof RunCheckers;
 const { parseHistory } = (await import(join(folder, 'dist/src/history/io/read.js'))) as typeof Read;
-const { readJepsen } = (await import(join(folder, 'dist/src/history/import/jepsen/read.js'))) as typeof Jepsen;
-const { createLogSource } = (await import(join(folder, 'dist/src/history/import/source.js'))) as typeof Source;
 const bytes = readFileSync(file);
+const read = file.endsWith('.edn') ? await importJepsenReader() : () => parseHistory(bytes, file);
+
+async function importJepsenReader(): Promise<() => History> {
+  const formats = join(folder, 'dist/src/features/logs/formats');
+  const { readJepsen } = (await import(join(formats, 'jepsen/read.js'))) as typeof Jepsen;
+  const { createLogSource } = (await import(join(formats, 'source.js'))) as typeof Source;
+  return () => readJepsen(createLogSource(bytes, file), false);
+}
 
 process.on('message', ({ checkers }: CheckingRequest) => {
   const requests = checkers.map((name) => ({ name, options: {}, named: true }));
   let history: History;
   const reading = cpuMillisOf(() => {
-    history = file.endsWith('.edn') ? readJepsen(createLogSource(bytes, file), false) : parseHistory(bytes, file);
+    history = read();
   });
   const checking = cpuMillisOf(() => {
     const other = runCheckers(history, requests).find(({ verdict }) => verdict !== 'pass');

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
-import type { ComparisonSummary } from '../../src/report/conformance/comparison.js';
+import type { ComparisonSummary } from '../../src/features/services/report/comparison.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { measureNode, type Program } from '../searching/program.js';
 import { treeCpuSeconds } from '../tree-cpu.js';

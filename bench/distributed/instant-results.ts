@@ -1,9 +1,9 @@
 import { randomInt } from 'node:crypto';
-import { type SeedBatchResult, trySeeds } from '../../src/engine/explore/try-seeds.js';
-import type { ExploreTask } from '../../src/engine/explore/worker.js';
-import { serveTasks } from '../../src/engine/explore/worker-pool.js';
-import { fromPortableScenario } from '../../src/engine/run/open-system.js';
-import { withSeed } from '../../src/engine/scenario/overrides.js';
+import { type SeedBatchResult, trySeeds } from '../../src/features/search/explore/try-seeds.js';
+import type { ExploreTask } from '../../src/features/search/explore/worker.js';
+import { fromPortableScenario } from '../../src/run/open-system.js';
+import { serveTasks } from '../../src/run/worker-pool.js';
+import { withSeed } from '../../src/scenario/overrides.js';
 
 // Child process. It simulates one range of each size, and returns copies of that result for the others. One such process
 // thus loads a coordinator like hundreds of real ones.

@@ -1,9 +1,9 @@
 import { setMaxListeners } from 'node:events';
-import { connectToQueue } from '../../src/app/distributed/queue/connection.js';
-import type { AdmittedWork } from '../../src/app/distributed/queue/job-session.js';
-import { runQueueWorker } from '../../src/app/distributed/queue/queue-worker.js';
-import { admitSeedRanges } from '../../src/app/distributed/seeds/admit-seeds.js';
-import type { ExploreTask, ExploreTaskResult } from '../../src/engine/explore/worker.js';
+import type { ExploreTask, ExploreTaskResult } from '../../src/features/search/explore/worker.js';
+import { connectToQueue } from '../../src/features/workers/queue/connection.js';
+import type { AdmittedWork } from '../../src/features/workers/queue/job-session.js';
+import { runQueueWorker } from '../../src/features/workers/queue/queue-worker.js';
+import { admitSeedRanges } from '../../src/features/workers/seeds/admit-seeds.js';
 import { startCliProcess } from '../../test/support/cli/cli-process.js';
 import type { JetStreamServers } from '../../test/support/nats/jetstream.js';
 import { treeCpuSeconds } from '../tree-cpu.js';

@@ -1,5 +1,5 @@
-import { orderHeaders, readDeliveryHeader } from '../../src/runtime/hosts/process/order-headers.js';
-import { connectNats } from '../../src/runtime/nats/client.js';
+import { orderHeaders, readDeliveryHeader } from '../../src/hosts/process/order-headers.js';
+import { connectNats } from '../../src/nats/client.js';
 
 /**
  * A node process that only generates load. On `go {count}` it sends that many messages of about 150 bytes to its peer,

@@ -5,12 +5,12 @@ import type { EventLine } from '../../src/history/event.js';
 import { minimalHeader } from '../../src/history/io/hand-written.js';
 import { createRecorder } from '../../src/history/io/recorder/jsonl-recorder.js';
 import { fileSink } from '../../src/history/io/recorder/sinks.js';
-import { type NodeProcess, startProcess } from '../../src/runtime/hosts/process/node-process.js';
-import { createProcessHost } from '../../src/runtime/hosts/process/process-host.js';
-import type { Broker } from '../../src/runtime/nats/broker.js';
-import { connectNats, encodeHeaders, headerText } from '../../src/runtime/nats/client.js';
-import { eventSubject, inSubject, outSubject } from '../../src/runtime/nats/subjects.js';
-import { createRelay, type Relay } from '../../src/runtime/network/relay.js';
+import { type NodeProcess, startProcess } from '../../src/hosts/process/node-process.js';
+import { createProcessHost } from '../../src/hosts/process/process-host.js';
+import type { Broker } from '../../src/nats/broker.js';
+import { connectNats, encodeHeaders, headerText } from '../../src/nats/client.js';
+import { eventSubject, inSubject, outSubject } from '../../src/nats/subjects.js';
+import { createRelay, type Relay } from '../../src/run/relay/relay.js';
 import { compiledEntry } from '../../src/support/package-root.js';
 
 /** Two node processes connected through a relay. */

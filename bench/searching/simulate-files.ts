@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { digestRun } from '../../src/engine/explore/determinism.js';
-import type { simulateFromSnapshots } from '../../src/engine/explore/snapshot-runs.js';
-import type { openScenario } from '../../src/engine/run/open-scenario.js';
-import type { checkInSimulation } from '../../src/engine/run/simulate.js';
-import type { SnapshotUse } from '../../src/runtime/hosts/sim/native/snapshots.js';
+import type { simulateFromSnapshots } from '../../src/features/clusters/simulated/snapshot-runs.js';
+import type { SnapshotUse } from '../../src/features/simulators/native/snapshots.js';
+import type { digestRun } from '../../src/run/determinism.js';
+import type { openScenario } from '../../src/run/open-scenario.js';
+import type { checkInSimulation } from '../../src/run/simulate.js';
 
 // Usage: simulate-files.js CHECKOUT snapshots|plain FILE... Simulates and checks scenarios in one process, as a worker of
 // that checkout's search does. Prints each verdict and digest as JSON.
@@ -17,11 +17,11 @@ interface Modules {
 }
 
 const [checkout, mode, ...files] = process.argv.slice(2);
-const load = (path: string): Promise<Modules> => import(pathToFileURL(join(checkout, 'dist/src/engine', path)).href);
+const load = (path: string): Promise<Modules> => import(pathToFileURL(join(checkout, 'dist/src', path)).href);
 const [determinism, opener, simulator] = await Promise.all(
-  ['explore/determinism.js', 'run/open-scenario.js', 'run/simulate.js'].map(load),
+  ['run/determinism.js', 'run/open-scenario.js', 'run/simulate.js'].map(load),
 );
-const snapshots = mode === 'snapshots' ? await load('explore/snapshot-runs.js') : undefined;
+const snapshots = mode === 'snapshots' ? await load('features/clusters/simulated/snapshot-runs.js') : undefined;
 
 const runs = files.map((file) => {
   const scenario = opener.openScenario(file);

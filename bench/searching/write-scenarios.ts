@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { scenarioOfSeed as ScenarioOfSeed } from '../../src/engine/explore/scenario-source.js';
+import type { scenarioOfSeed as ScenarioOfSeed } from '../../src/features/search/explore/scenario-source.js';
 import type { planGeneratedSource as PlanGeneratedSource } from '../generated-source.js';
 
 /**
@@ -11,7 +11,7 @@ const [checkout, system, folder, ...seeds] = process.argv.slice(2) as [string, s
 const { planGeneratedSource } = (await import(join(checkout, 'dist/bench/generated-source.js'))) as {
   planGeneratedSource: typeof PlanGeneratedSource;
 };
-const { scenarioOfSeed } = (await import(join(checkout, 'dist/src/engine/explore/scenario-source.js'))) as {
+const { scenarioOfSeed } = (await import(join(checkout, 'dist/src/features/search/explore/scenario-source.js'))) as {
   scenarioOfSeed: typeof ScenarioOfSeed;
 };
 const source = await planGeneratedSource(system);

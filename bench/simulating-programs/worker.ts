@@ -1,8 +1,8 @@
-import { openScenario } from '../../src/engine/run/open-scenario.js';
-import { runScenario } from '../../src/engine/run/run.js';
-import { checkInSimulation } from '../../src/engine/run/simulate.js';
-import { withNodeCommand, withSeed } from '../../src/engine/scenario/overrides.js';
-import type { Transport } from '../../src/runtime/node-api/transport.js';
+import type { Transport } from '../../src/hosts/node-api/transport.js';
+import { openScenario } from '../../src/run/open-scenario.js';
+import { runScenario } from '../../src/run/run.js';
+import { checkInSimulation } from '../../src/run/simulate.js';
+import { withNodeCommand, withSeed } from '../../src/scenario/overrides.js';
 import { inTempDir } from '../../test/campaigns/temp-dir.js';
 import { treeCpuSeconds } from '../tree-cpu.js';
 

@@ -1,7 +1,6 @@
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { trySeeds as TrySeeds } from '../../src/engine/explore/try-seeds.js';
-import type { openScenario as OpenScenario } from '../../src/engine/run/open-scenario.js';
+import type { trySeeds as TrySeeds } from '../../src/features/search/explore/try-seeds.js';
+import type { openScenario as OpenScenario } from '../../src/run/open-scenario.js';
 import { cpuMillisOf } from '../compare-checkouts.js';
 
 /** A range of seeds to run. */
@@ -19,12 +18,10 @@ export interface SimulationCost {
  * Child process, started as `worker.js FOLDER SCENARIO`. Runs seeds of a scenario using the built checkout in FOLDER.
  */
 const [folder, name] = process.argv.slice(2) as [string, string];
-// Older checkouts have no engine folder.
-const engine = [join(folder, 'dist/src/engine')].find(existsSync) ?? join(folder, 'dist/src');
-const { trySeeds } = (await import(join(engine, 'explore/try-seeds.js'))) as {
+const { trySeeds } = (await import(join(folder, 'dist/src/features/search/explore/try-seeds.js'))) as {
   trySeeds: typeof TrySeeds;
 };
-const { openScenario } = (await import(join(engine, 'run/open-scenario.js'))) as {
+const { openScenario } = (await import(join(folder, 'dist/src/run/open-scenario.js'))) as {
   openScenario: typeof OpenScenario;
 };
 const scenario = openScenario(join(folder, 'scenarios', name));

@@ -1,11 +1,11 @@
 import { readFileSync, writeSync } from 'node:fs';
 import { runChecker } from '../../checkers/core/run-checker.js';
 import { serializability } from '../../checkers/serializability/checker.js';
+import { findCertificateFlaw } from '../../src/features/logs/verify/verify.js';
 import type { Certificate } from '../../src/history/certificate.js';
 import { readHistoryFile } from '../../src/history/io/read.js';
 import { transactionsOf } from '../../src/history/transactions/from-history.js';
 import type { Transactions } from '../../src/history/transactions/model.js';
-import { findCertificateFlaw } from '../../src/verify/verify.js';
 import { measureSeconds, parseJsonLines } from '../parse-lines.js';
 
 /** The cost of checking one file at one level, in seconds and MiB. */

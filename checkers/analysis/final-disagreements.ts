@@ -5,7 +5,7 @@ import { inCheckWords } from '../../src/history/meaning-view.js';
 import { toCheckFields } from '../../src/history/rename.js';
 import { isSetValue, withSortedElements } from '../../src/history/sets.js';
 import { getOrCreate, groupByKey } from '../../src/support/collections.js';
-import { formatDifference } from '../invariants/values.js';
+import { formatDifference } from '../more/invariants/values.js';
 import { finalReadsOf } from './final-reads.js';
 import { runMilestonesOf } from './incarnations.js';
 import { oncePerHistory } from './once-per-history.js';

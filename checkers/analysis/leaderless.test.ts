@@ -1,6 +1,6 @@
+import { readSystemSpec } from '../../src/banks/system/spec-file.js';
 import type { Header } from '../../src/history/header.js';
 import { type HandWrittenEvent, historyFromEvents } from '../../src/history/io/hand-written.js';
-import { readSystemSpec } from '../../src/systems/spec-file.js';
 import { findLeaderlessPeriods } from './leaderless.js';
 
 const NODES = ['n1', 'n2', 'n3'];

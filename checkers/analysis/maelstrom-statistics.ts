@@ -1,7 +1,7 @@
 import type { History } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { getOrCreate } from '../../src/support/collections.js';
-import { stableLatencies } from '../set/stable-latency.js';
+import { stableLatencies } from '../more/set/stable-latency.js';
 import { rowsOfKind } from './event-index.js';
 import { oncePerHistory } from './once-per-history.js';
 import { DECLINED, operationEffectsOf } from './operation-effects.js';

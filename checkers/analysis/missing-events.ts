@@ -2,7 +2,7 @@ import { formatAccount } from '../../src/history/account-names.js';
 import type { History } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { groupByKey } from '../../src/support/collections.js';
-import { crossClusterTransactionsOf, firstCommitAction, votersOf } from '../atomic-commit/two-phase-commit.js';
+import { crossClusterTransactionsOf, firstCommitAction, votersOf } from '../more/atomic-commit/two-phase-commit.js';
 import { rowsOfKind } from './event-index.js';
 import { finalReadsOf } from './final-reads.js';
 import { type EventOmission, sendsOfType, withoutEvent } from './implied-events.js';

@@ -8,7 +8,7 @@ import { oncePerHistory } from '../analysis/once-per-history.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
 import { findUnexplainedRequest } from '../analysis/raw-requests.js';
 import { clientRepliesOf } from '../analysis/replies.js';
-import { findIncompleteReply, protocol, unreadablePublicationsOf } from '../protocol/checker.js';
+import { findIncompleteReply, protocol, unreadablePublicationsOf } from '../more/protocol/checker.js';
 import type { Checker, Findings } from './checker.js';
 import { truncateMessage, uncheckedFindings } from './findings.js';
 import { findMemberDefects } from './member-evidence.js';

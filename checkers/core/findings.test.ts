@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { historyFromEvents } from '../../src/history/io/hand-written.js';
 import { parseHistory } from '../../src/history/io/read.js';
-import { PACKAGE_ROOT } from '../../src/support/package-root.js';
+import { testdataOf } from '../../test/support/checkers/checker-folder.js';
 import { CHECKERS } from '../registry.js';
 import { createFindings, step, truncateMessage, withCause } from './findings.js';
 import { runChecker } from './run-checker.js';
@@ -77,7 +77,7 @@ test("a violation's vantage is the least trusted source among its events", () =>
 });
 
 function verdictFor(checker: string, name: string): Verdict {
-  const bytes = readFileSync(join(PACKAGE_ROOT, 'checkers', checker, 'testdata', `${name}.jsonl`));
+  const bytes = readFileSync(join(testdataOf(checker), `${name}.jsonl`));
   return runChecker(CHECKERS[checker]!, parseHistory(bytes, name));
 }
 

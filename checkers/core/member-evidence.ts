@@ -9,7 +9,7 @@ import { type MemberEvidence, memberEvidenceOf } from '../analysis/member-order.
 import { memberViewOf } from '../analysis/member-view.js';
 import type { EvidenceDefect } from '../analysis/missing-events.js';
 import { hasOccurred } from '../analysis/observed-conditions.js';
-import { findBodyProblem, isUnreadableBody } from '../protocol/body-schema.js';
+import { findBodyProblem, isUnreadableBody } from '../more/protocol/body-schema.js';
 import type { Checker, Findings } from './checker.js';
 import { listTriggerEvents } from './exercise/faults.js';
 import { createFindings, uncheckedFindings } from './findings.js';

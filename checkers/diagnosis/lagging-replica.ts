@@ -4,9 +4,9 @@ import { rowsOfKind } from '../analysis/event-index.js';
 import { nodeAt } from '../analysis/incarnations.js';
 import { parseInstances, valuesDiffer } from '../analysis/paxos-fields.js';
 import { accountActionsOf } from '../analysis/postings.js';
-import { crossClusterTransactionsOf } from '../atomic-commit/two-phase-commit.js';
-import { isChosen, type VoteTally, voteRowOf } from '../consensus/state.js';
 import { type Explanation, step } from '../core/findings.js';
+import { crossClusterTransactionsOf } from '../more/atomic-commit/two-phase-commit.js';
+import { isChosen, type VoteTally, voteRowOf } from '../more/consensus/state.js';
 import { type PaxosTrace, paxosTraceOf } from './paxos-trace.js';
 import { explainStuckTransaction } from './stuck-transaction.js';
 

@@ -1,7 +1,7 @@
 import type { History } from '../../src/history/history.js';
 import { type ReportedPosting, reportedPostingsOf } from '../analysis/postings.js';
-import { crossClusterTransactionsOf } from '../atomic-commit/two-phase-commit.js';
 import { type Explanation, step } from '../core/findings.js';
+import { crossClusterTransactionsOf } from '../more/atomic-commit/two-phase-commit.js';
 import { paxosTraceOf, proposalRowOf, proposalStep } from './paxos-trace.js';
 
 /**

@@ -6,10 +6,10 @@ import { nodeAt } from '../analysis/incarnations.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
 import { formatPaxosValue, isLowerBallot, type PaxosInstance, parseInstances } from '../analysis/paxos-fields.js';
 import { type AccountAction, accountActionsOf } from '../analysis/postings.js';
-import { readPaxosState } from '../consensus/checker.js';
-import { type BallotState, isChosen, type VoteTally } from '../consensus/state.js';
 import { step } from '../core/findings.js';
 import type { ViolationStep } from '../core/verdict.js';
+import { readPaxosState } from '../more/consensus/checker.js';
+import { type BallotState, isChosen, type VoteTally } from '../more/consensus/state.js';
 
 export type PaxosTrace = NonNullable<ReturnType<typeof paxosTraceOf>>;
 

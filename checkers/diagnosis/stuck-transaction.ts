@@ -6,17 +6,22 @@ import { ownershipTimelineOf } from '../analysis/ownership.js';
 import { formatPaxosValue, isLowerBallot } from '../analysis/paxos-fields.js';
 import { involvedGroupsOf } from '../analysis/transfer-groups.js';
 import { type TransferRequest, transferRequestsOf } from '../analysis/transfer-requests.js';
+import { type Explanation, step } from '../core/findings.js';
+import { formatTimes } from '../core/format-times.js';
 import {
   type CommitAction,
   type CrossClusterTransaction,
   commitActionStep,
   crossClusterTransactionsOf,
   firstCommitAction,
-} from '../atomic-commit/two-phase-commit.js';
-import { formatBallot, quorumStep, type VoteTally } from '../consensus/state.js';
-import { type Explanation, step } from '../core/findings.js';
-import { formatTimes } from '../core/format-times.js';
-import { freezeHeldAt, type MigrationEvent, migrationStep, observedMigrationsOf } from '../resharding/migrations.js';
+} from '../more/atomic-commit/two-phase-commit.js';
+import { formatBallot, quorumStep, type VoteTally } from '../more/consensus/state.js';
+import {
+  freezeHeldAt,
+  type MigrationEvent,
+  migrationStep,
+  observedMigrationsOf,
+} from '../more/resharding/migrations.js';
 import { extendCause } from './extend-cause.js';
 import {
   lockHeldAt,

@@ -1,6 +1,6 @@
+import { readSystemSpec } from '../../src/banks/system/spec-file.js';
 import type { EventLine } from '../../src/history/event.js';
 import { historyFromEvents } from '../../src/history/io/hand-written.js';
-import { readSystemSpec } from '../../src/systems/spec-file.js';
 import { concludeRun } from '../core/obligations/conclude.js';
 import { runChecker } from '../core/run-checker.js';
 import { moneyConservation } from './checker.js';

@@ -6,8 +6,12 @@ import { localObservedBalancesOf, type ObservedBalance, observedBalancesOf } fro
 import { reportedPostingsOf } from '../analysis/postings.js';
 import type { TransferRequest } from '../analysis/transfer-requests.js';
 import { parseWriteSet, unpackWriteId } from '../analysis/write-set.js';
-import { commitActionStep, crossClusterTransactionsOf, firstCommitAction } from '../atomic-commit/two-phase-commit.js';
 import { step } from '../core/findings.js';
+import {
+  commitActionStep,
+  crossClusterTransactionsOf,
+  firstCommitAction,
+} from '../more/atomic-commit/two-phase-commit.js';
 import { balanceStep, formatBalanceSource, reportWrongBalance } from './balance.js';
 import type { MoneyContext } from './context.js';
 

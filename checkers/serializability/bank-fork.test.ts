@@ -1,4 +1,4 @@
-import { integerIn, keyedRandom, randomSequence } from '../../src/runtime/node-api/random.js';
+import { integerIn, keyedRandom, randomSequence } from '../../src/hosts/node-api/random.js';
 import { historyOfLedgerCalls } from '../../test/generators/causal-ledger.js';
 import { findEarlyFork } from './bank-fork.js';
 

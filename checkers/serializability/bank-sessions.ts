@@ -13,10 +13,10 @@ import { type BankCall, openBankOf, type TransferCall } from '../analysis/open-b
 import { callStep, formatCallResult } from '../analysis/open-bank/format.js';
 import { isUncovered } from '../analysis/open-bank/legs.js';
 import type { Diagnosis } from '../core/findings.js';
-import { searchAnyModel } from '../linearizability/general/search.js';
-import type { PartitionSearch } from '../linearizability/partition.js';
-import type { SequentialModel, TimedOp } from '../linearizability/search.js';
-import { type SearchLimits, searchInTurns } from '../linearizability/take-turns.js';
+import { searchAnyModel } from '../more/linearizability/general/search.js';
+import type { PartitionSearch } from '../more/linearizability/partition.js';
+import type { SequentialModel, TimedOp } from '../more/linearizability/search.js';
+import { type SearchLimits, searchInTurns } from '../more/linearizability/take-turns.js';
 
 interface State {
   balances: Record<string, number>;

@@ -1,6 +1,6 @@
+import { findCertificateFlaw } from '../../src/features/logs/verify/verify.js';
 import type { Certificate } from '../../src/history/certificate.js';
 import type { Transactions } from '../../src/history/transactions/model.js';
-import { findCertificateFlaw } from '../../src/verify/verify.js';
 import { checkTransactions } from '../../test/support/transactions/check-transactions.js';
 import { parseListLog, parseVersionedLog } from '../../test/support/transactions/parse-ordered-log.js';
 import { parseRegisterLog } from '../../test/support/transactions/parse-register-log.js';

@@ -1,4 +1,4 @@
-import { findCertificateFlaw } from '../../src/verify/verify.js';
+import { findCertificateFlaw } from '../../src/features/logs/verify/verify.js';
 import {
   parseListLog,
   parseListLogAsVersions,

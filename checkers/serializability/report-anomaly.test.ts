@@ -1,9 +1,9 @@
+import { readJepsen } from '../../src/features/logs/formats/jepsen/read.js';
+import { createLogSource } from '../../src/features/logs/formats/source.js';
+import { findCertificateFlaw } from '../../src/features/logs/verify/verify.js';
 import type { Certificate } from '../../src/history/certificate.js';
-import { readJepsen } from '../../src/history/import/jepsen/read.js';
-import { createLogSource } from '../../src/history/import/source.js';
 import { transactionsOf } from '../../src/history/transactions/from-history.js';
 import type { Transactions } from '../../src/history/transactions/model.js';
-import { findCertificateFlaw } from '../../src/verify/verify.js';
 import { runChecker } from '../core/run-checker.js';
 import { serializability } from './checker.js';
 

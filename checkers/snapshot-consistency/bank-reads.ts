@@ -23,7 +23,7 @@ import { matchAnyPrefix, type PrefixMatch, TOO_MANY_DOUBTS } from '../analysis/o
 import { findMovements } from '../analysis/open-bank/subsets.js';
 import type { Findings, TimeBudget } from '../core/checker.js';
 import { createFindings, type Diagnosis } from '../core/findings.js';
-import { isLinearizableBank } from '../linearizability/bank/open-bank.js';
+import { isLinearizableBank } from '../more/linearizability/bank/open-bank.js';
 
 const RULE = 'torn-read';
 const SUBSET_STEPS = 1e7;

@@ -1,5 +1,5 @@
 /** Reads and writes the frames of specs/lockstep.md on the FIFOs of a process. */
-import type { InputFrame, LinkChannel } from '../../src/runtime/hosts/sim/lockstep/hosted/link-api.js';
+import type { InputFrame, LinkChannel } from '../../src/features/simulators/lockstep/hosted/link-api.js';
 import { realExit, realFs } from './real.js';
 
 const CHUNK_BYTES = 1 << 16;

@@ -2,7 +2,11 @@
  * The hosted link. It runs incarnations in the simulator's own process and thread, where they take turns. Whatever would let
  * them affect each other or the simulator abandons the run, which is then repeated in processes.
  */
-import type { HostedIncarnation, InputFrame, LinkHost } from '../../src/runtime/hosts/sim/lockstep/hosted/link-api.js';
+import type {
+  HostedIncarnation,
+  InputFrame,
+  LinkHost,
+} from '../../src/features/simulators/lockstep/hosted/link-api.js';
 import {
   applyInput,
   createIncarnation,

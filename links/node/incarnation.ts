@@ -4,7 +4,7 @@ import type {
   InputFrame,
   LinkChannel,
   ProgramLaunch,
-} from '../../src/runtime/hosts/sim/lockstep/hosted/link-api.js';
+} from '../../src/features/simulators/lockstep/hosted/link-api.js';
 import { formatCallSite } from '../../src/support/call-site.js';
 import { realm } from './real.js';
 

@@ -1,5 +1,5 @@
 /** Runs the user's program in its own process, once for each incarnation that the simulator starts. */
-import type { ProgramLaunch } from '../../src/runtime/hosts/sim/lockstep/hosted/link-api.js';
+import type { ProgramLaunch } from '../../src/features/simulators/lockstep/hosted/link-api.js';
 import { openChannel } from './channel.js';
 import { applyInput, createIncarnation, incarnation, switchIncarnation } from './incarnation.js';
 import { installEnvironment, takeTurn } from './program.js';

@@ -1,7 +1,7 @@
 import { constants } from 'node:os';
-import type { LinkChannel } from '../../src/runtime/hosts/sim/lockstep/hosted/link-api.js';
-import { keyedRandom } from '../../src/runtime/node-api/random.js';
-import type { LinkStalls } from '../../src/runtime/node-api/stalls.js';
+import type { LinkChannel } from '../../src/features/simulators/lockstep/hosted/link-api.js';
+import { keyedRandom } from '../../src/hosts/node-api/random.js';
+import type { LinkStalls } from '../../src/hosts/node-api/stalls.js';
 import { createBusyLoopDetector } from './busy-loops.js';
 import { createDescriptorTable } from './descriptors.js';
 import { ErrnoError, IncarnationEndError, refuseModule } from './errors.js';

@@ -1,4 +1,4 @@
-import type { InputFrame, LinkChannel } from '../../src/runtime/hosts/sim/lockstep/hosted/link-api.js';
+import type { InputFrame, LinkChannel } from '../../src/features/simulators/lockstep/hosted/link-api.js';
 import { ERRNO, IncarnationEndError } from './errors.js';
 
 /** One incarnation's side of the lockstep protocol: what it has received from the simulator, and how it sends and waits. */

@@ -8,16 +8,16 @@ import type { Verdict } from '../../checkers/core/verdict.js';
 import { CHECKERS } from '../../checkers/registry.js';
 import { LEVEL_ALIASES, type SelectableLevel } from '../../checkers/serializability/levels.js';
 import { type CheckSelection, validateCheckerNames, validateCheckSelection } from '../app/check-selection.js';
-import { adaptCustomModel } from '../app/custom-model.js';
-import type { CustomModel } from '../app/guard-model.js';
 import { buildHistoryReport, runSelectedChecks, selectsChecks } from '../app/history-report.js';
-import { formatStartFlags } from '../app/import-options.js';
 import { VERDICT_OPTIONS } from '../app/options/option-table.js';
 import type { Requirements } from '../app/options/run-request.js';
 import { parseOptions } from '../app/options/run-request.js';
 import { UsageError, unknownValueError } from '../app/usage-error.js';
+import type { System } from '../banks/system/system.js';
+import { formatStartFlags } from '../features/logs/import-options.js';
+import { adaptCustomModel } from '../features/logs/models/custom-model.js';
+import type { CustomModel } from '../features/logs/models/guard-model.js';
 import type { History } from '../history/history.js';
-import type { System } from '../systems/api/system.js';
 import { describeArgument, optionTypesOf, toOptionFlags, validateOptions } from './arguments.js';
 import {
   importFile,

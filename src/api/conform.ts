@@ -1,16 +1,16 @@
 import { rulesInReportOrder } from '../../checkers/core/violation-order.js';
-import { formatConformanceResults } from '../app/conform/conclusion.js';
-import { testConformance } from '../app/conform/test-conformance.js';
-import { formatShrunkFile } from '../app/explore/shrink-report.js';
-import type { ConformanceRun } from '../report/conformance/conformance-run.js';
-import type { ConformanceSummary } from '../report/conformance/summary.js';
+import { formatConformanceResults } from '../conform/conclusion.js';
+import type { ConformanceRun } from '../conform/report/conformance-run.js';
+import type { ConformanceSummary } from '../conform/report/summary.js';
+import { testConformance } from '../conform/test-conformance.js';
+import { type ExploreResult, toExploreResult } from '../features/search/api.js';
+import type { SearchSummary } from '../features/search/search-result.js';
+import { formatShrunkFile } from '../features/search/session/shrink-report.js';
 import { deriveReportOutcome } from '../report/outcome.js';
 import { reportTitle } from '../report/report.js';
 import type { TextLayout } from '../report/terminal/layout.js';
 import { ensureSystemName, ensureTimersAdvance, performCall, summarizeSearch } from './call.js';
-import { type ExploreResult, toExploreResult } from './explore.js';
 import type { ConformOptions } from './option-types.js';
-import type { SearchSummary } from './search-result.js';
 
 /** The result of `conform`. */
 export interface ConformResult extends SearchSummary {

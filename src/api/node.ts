@@ -1,9 +1,10 @@
 /** The public API of `touchstone/node`. Other projects depend on these names. Only `serve` may load any code. */
-export { serve } from '../runtime/hosts/process/serve/serve.js';
-export type { Disk } from '../runtime/node-api/disk.js';
-export type { Message } from '../runtime/node-api/message.js';
-export type { Handlers, NodeContext, NodeProgram, Timer } from '../runtime/node-api/program.js';
-export type { BodyOf, NodeProtocol, ReplyOf } from '../runtime/node-api/protocol.js';
+
+export type { Disk } from '../hosts/node-api/disk.js';
+export type { Message } from '../hosts/node-api/message.js';
+export type { Handlers, NodeContext, NodeProgram, Timer } from '../hosts/node-api/program.js';
+export type { BodyOf, NodeProtocol, ReplyOf } from '../hosts/node-api/protocol.js';
+export { serve } from '../hosts/process/serve/serve.js';
 export type { BankProtocol } from './protocols/bank.js';
 export type { BranchBankProtocol } from './protocols/branch-bank.js';
 export type {

@@ -1,10 +1,10 @@
-import { runWholeProgram, wantsWholeProgram } from '../app/assignment/program-scenario.js';
 import { openWithSettings } from '../app/options/deployment-settings.js';
 import { WHOLE_PROGRAM_OPTIONS } from '../app/options/option-table.js';
 import { planRuns } from '../app/run/plan-runs.js';
 import { rerunArguments, runAndReport } from '../app/run/run-one.js';
 import { UsageError } from '../app/usage-error.js';
-import type { Scenario } from '../engine/scenario/scenario.js';
+import { runWholeProgram, wantsWholeProgram } from '../features/courses/inputs/program-scenario.js';
+import type { Scenario } from '../scenario/scenario.js';
 import { createRunResult, ensureTimersAdvance, isLoadableSystem, openScenarioArgument, performCall } from './call.js';
 import type { RunOptions } from './option-types.js';
 import type { Result } from './result.js';

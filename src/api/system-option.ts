@@ -1,11 +1,11 @@
 import { resolveSystemArgument } from '../app/system-argument.js';
 import { UsageError } from '../app/usage-error.js';
-import { isBuiltInSystem, ownCheckersOf } from '../engine/run/open-system.js';
-import { adoptFullSystem } from '../engine/scenario/system-file/full-system.js';
-import { formatFieldPath, type SystemFileSource } from '../engine/scenario/system-file/source.js';
-import { createSchemaValidator } from '../engine/scenario/validate/validator.js';
-import type { SystemDefinition } from '../systems/api/define-system.js';
-import type { System } from '../systems/api/system.js';
+import type { SystemDefinition } from '../banks/system/define-system.js';
+import type { System } from '../banks/system/system.js';
+import { isBuiltInSystem, ownCheckersOf } from '../run/open-system.js';
+import { adoptFullSystem } from '../scenario/system-file/full-system.js';
+import { formatFieldPath, type SystemFileSource } from '../scenario/system-file/source.js';
+import { createSchemaValidator } from '../scenario/validate/validator.js';
 
 /** A system as the library accepts it: a built-in name, the path of a system file, or an object. */
 // biome-ignore lint/suspicious/noExplicitAny: the configuration type differs per system.

@@ -1,12 +1,12 @@
 import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { progress } from '../../checkers/progress/checker.js';
-import { recency } from '../../checkers/recency/checker.js';
+import { progress } from '../../checkers/more/progress/checker.js';
+import { recency } from '../../checkers/more/recency/checker.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
 import { testChecker } from './test-checker.js';
 
-const HISTORIES = join(PACKAGE_ROOT, 'checkers', 'recency', 'testdata');
+const HISTORIES = join(PACKAGE_ROOT, 'checkers', 'more', 'recency', 'testdata');
 const folder = mkdtempSync(join(tmpdir(), 'test-checker-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 

@@ -1,14 +1,19 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Checker } from '../../checkers/core/checker.js';
 import { type CheckerRequest, createCheckerRequest, withInvariantsCheck } from '../../checkers/core/run-checkers.js';
-import { invariants } from '../../checkers/invariants/checker.js';
+import { invariants } from '../../checkers/more/invariants/checker.js';
 import { CHECKER_ALIASES, CHECKERS, isBuiltInChecker } from '../../checkers/registry.js';
 import { LEVEL_ALIASES, SELECTABLE_LEVELS, UNSUPPORTED_LEVELS } from '../../checkers/serializability/levels.js';
-import { recordedCheckersOf } from '../engine/run/recorded-system.js';
+import type { System } from '../banks/system/system.js';
+import {
+  findNamedModel,
+  MODEL_NAMES,
+  type NamedModel,
+  UNSUPPORTED_MODELS,
+} from '../features/logs/models/model-names.js';
 import type { CheckRequest } from '../history/header.js';
 import type { History } from '../history/history.js';
-import type { System } from '../systems/api/system.js';
-import { findNamedModel, MODEL_NAMES, type NamedModel, UNSUPPORTED_MODELS } from './model-names.js';
+import { recordedCheckersOf } from '../run/recorded-system.js';
 import { ensureSystemOfHistory } from './system-argument.js';
 import { UsageError, unknownValueError } from './usage-error.js';
 

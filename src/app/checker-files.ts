@@ -3,8 +3,8 @@ import { resolve } from 'node:path';
 import type { Checker } from '../../checkers/core/checker.js';
 import { adaptCustomChecker } from '../../checkers/core/custom-checker.js';
 import { CHECKERS } from '../../checkers/registry.js';
+import type { System } from '../banks/system/system.js';
 import { importModuleFile } from '../support/typescript/user-modules.js';
-import type { System } from '../systems/api/system.js';
 import { validateCheckerNames } from './check-selection.js';
 import { UsageError, unknownValueError } from './usage-error.js';
 

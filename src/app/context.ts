@@ -1,4 +1,4 @@
-import type { JoinEvent } from '../runtime/hosts/process/join/external-nodes.js';
+import type { JoinEvent } from '../hosts/process/join/external-nodes.js';
 
 /** What the application layer needs from its caller. The command line and the library each supply one. */
 export interface AppContext {

@@ -6,22 +6,22 @@ import { concludeObligations, RUN_COMPLETES, type RunVerdict } from '../../check
 import { decide } from '../../checkers/core/obligations/obligation.js';
 import { runCheckers } from '../../checkers/core/run-checkers.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
-import { type CheckOverrides, decideVerdict } from '../engine/run/check-run.js';
-import { earlyStopReason } from '../engine/run/expectations.js';
-import { qualifyImportedChecks } from '../engine/run/imported-checks.js';
-import { type CheckedProgram, checkProgramRun } from '../engine/run/program/check-program.js';
+import { readTraffic } from '../features/clusters/report/run-traffic.js';
+import { type CheckedProgram, checkProgramRun } from '../features/courses/program/check-program.js';
+import { comparedValuesOf } from '../features/logs/formats/warnings.js';
 import type { History } from '../history/history.js';
-import { comparedValuesOf } from '../history/import/warnings.js';
 import { operationMeaningOf } from '../history/meaning.js';
 import { traitsOf } from '../history/traits.js';
 import { explainChecks } from '../report/explanation/explain.js';
 import { IMPORTED_WHERE, type Report } from '../report/report.js';
 import { describeRuledOutLevels } from '../report/violations.js';
+import { type CheckOverrides, decideVerdict } from '../run/check-run.js';
+import { earlyStopReason } from '../run/expectations.js';
+import { qualifyImportedChecks } from '../run/imported-checks.js';
 import { pluralize } from '../support/pluralize.js';
 import { type CheckSelection, selectChecks } from './check-selection.js';
 import { recoverScenario } from './recorded-scenario.js';
 import { readNodeLogs } from './reports/node-logs.js';
-import { readTraffic } from './reports/run-traffic.js';
 
 /** Runs the selected checks on a history, or by default the checks that its header lists. */
 export function runSelectedChecks(

@@ -1,9 +1,9 @@
-import { parseRecordedScenario } from '../engine/run/open-scenario.js';
-import { standInSystemOf } from '../engine/run/recorded-system.js';
-import type { Scenario } from '../engine/scenario/scenario.js';
-import { ScenarioError } from '../engine/scenario/scenario-error.js';
+import type { System } from '../banks/system/system.js';
 import type { History } from '../history/history.js';
-import type { System } from '../systems/api/system.js';
+import { parseRecordedScenario } from '../run/open-scenario.js';
+import { standInSystemOf } from '../run/recorded-system.js';
+import type { Scenario } from '../scenario/scenario.js';
+import { ScenarioError } from '../scenario/scenario-error.js';
 
 /** Returns the scenario in a history's header, if it has one. Returns a `warning` instead if it cannot be parsed. */
 export function recoverScenario(

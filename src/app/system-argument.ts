@@ -1,8 +1,8 @@
-import { SYSTEMS } from '../engine/catalog/registry.js';
-import { findSystem } from '../engine/run/open-system.js';
-import { isSystemPath } from '../engine/scenario/system-file/load.js';
+import { SYSTEMS } from '../banks/registry.js';
+import type { System } from '../banks/system/system.js';
 import type { History } from '../history/history.js';
-import type { System } from '../systems/api/system.js';
+import { findSystem } from '../run/open-system.js';
+import { isSystemPath } from '../scenario/system-file/load.js';
 import { UsageError, unknownValueError } from './usage-error.js';
 
 /** Returns the system that a command-line argument names: a built-in one or a system file. Throws UsageError. */

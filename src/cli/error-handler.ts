@@ -1,7 +1,7 @@
 import { CommanderError } from 'commander';
-import { QueueError } from '../app/distributed/queue/queue-error.js';
 import { EXIT } from '../app/exit-code.js';
 import { explainError } from '../app/user-errors.js';
+import { QueueError } from '../features/workers/queue/queue-error.js';
 import { escapeTerminal } from '../report/escape.js';
 import type { CliConsole } from './console.js';
 

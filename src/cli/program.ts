@@ -30,7 +30,7 @@ const COMMAND_TABLE: Readonly<Record<string, { summary: string; load(): Promise<
   },
   explore: {
     summary: 'search for bugs with many seeds or generated scenarios',
-    load: async () => (await import('./commands/explore.js')).addExploreCommand,
+    load: async () => (await import('../features/search/commands/explore.js')).addExploreCommand,
   },
   show: {
     summary: "print a history's events, violations, traffic or logs",
@@ -42,7 +42,7 @@ const COMMAND_TABLE: Readonly<Record<string, { summary: string; load(): Promise<
   },
   replay: {
     summary: 'repeat a recorded run, and report the first difference',
-    load: async () => (await import('./commands/replay.js')).addReplayCommand,
+    load: async () => (await import('../features/search/commands/replay.js')).addReplayCommand,
   },
   list: {
     summary: 'list systems, scenarios, rules, faults, mutants and more',
@@ -50,31 +50,31 @@ const COMMAND_TABLE: Readonly<Record<string, { summary: string; load(): Promise<
   },
   shell: {
     summary: 'run commands and faults on a cluster, line by line',
-    load: async () => (await import('./commands/shell.js')).addShellCommand,
+    load: async () => (await import('../features/shell/command.js')).addShellCommand,
   },
   maelstrom: {
     summary: 'test a node that was written for Maelstrom',
-    load: async () => (await import('./commands/maelstrom.js')).addMaelstromCommand,
+    load: async () => (await import('../features/maelstrom/command/command.js')).addMaelstromCommand,
   },
   bench: {
     summary: 'measure throughput and latency under load',
-    load: async () => (await import('./commands/bench.js')).addBenchCommand,
+    load: async () => (await import('../features/bench/command.js')).addBenchCommand,
   },
   reshard: {
     summary: 'plan which accounts to move between clusters',
-    load: async () => (await import('./commands/reshard.js')).addReshardCommand,
+    load: async () => (await import('../features/bench/reshard/command.js')).addReshardCommand,
   },
   verify: {
     summary: 'verify a certificate against its history',
-    load: async () => (await import('./commands/verify.js')).addVerifyCommand,
+    load: async () => (await import('../features/logs/verify-command.js')).addVerifyCommand,
   },
   selftest: {
     summary: 'test the checkers with mutants or mutated histories',
-    load: async () => (await import('./commands/selftest.js')).addSelftestCommand,
+    load: async () => (await import('../features/selftest/command.js')).addSelftestCommand,
   },
   worker: {
     summary: 'simulate seeds for commands that use --workers',
-    load: async () => (await import('./commands/worker.js')).addWorkerCommand,
+    load: async () => (await import('../features/workers/command.js')).addWorkerCommand,
   },
   join: {
     summary: 'run one node of a run that was started with --external',

@@ -2,7 +2,7 @@ import type { Conditions, FaultModel } from './header.js';
 
 /** The columns of the table in fault-kinds.ts. */
 
-/** The name of a fault in a scenario. Each needs a row in that table, and an entry in src/runtime/faults/registry.ts. */
+/** The name of a fault in a scenario. Each needs a row in that table, and an entry in src/run/faults/registry.ts. */
 export type FaultKind =
   | 'partition'
   | 'pause'
@@ -90,7 +90,7 @@ export interface FaultKindRow {
   search?: FaultSearch;
 }
 
-/** How `explore` generates a kind of fault. An ingredient in src/engine/explore/generate creates the entries. */
+/** How `explore` generates a kind of fault. An ingredient in src/features/search/generate creates the entries. */
 export interface FaultSearch {
   hosts: readonly FaultHost[];
   /** Returns whether it is generated if neither `--with-faults` nor `--without-faults` names it. */

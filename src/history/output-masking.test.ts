@@ -1,4 +1,5 @@
 import { sampleHistory } from '../../test/support/report/sample-history.js';
+import { clipWireText } from '../features/clusters/traffic/masking.js';
 import { addSecrets, resetSecrets } from '../support/redact.js';
 import { addSeenSecret, forgetSeenSecrets, takeSeenSecrets } from '../support/seen-secrets.js';
 import {
@@ -9,7 +10,6 @@ import {
   maskReportText,
   rememberHistorySecrets,
 } from './output-masking.js';
-import { clipWireText } from './traffic/masking.js';
 
 afterEach(resetSecrets);
 

@@ -1,4 +1,4 @@
-import { describeExitCause } from '../../checkers/protocol/exit-summary.js';
+import { describeExitCause } from '../../checkers/more/protocol/exit-summary.js';
 import type { History } from '../history/history.js';
 import { truncateText } from '../support/format-text.js';
 import { escapeTerminal } from './escape.js';

@@ -8,10 +8,10 @@ import {
   sortObligations,
 } from '../../checkers/core/obligations/obligation.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
+import type { ServerError } from '../features/services/report/server-errors.js';
 import { groupByKey } from '../support/collections.js';
 import { pluralize } from '../support/pluralize.js';
 import { quoteShellWord } from './escape.js';
-import type { ServerError } from './explanation/server-errors.js';
 import type { ViolationExplanation } from './explanation/step.js';
 
 /**

@@ -10,7 +10,7 @@ export const VERSION: string = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'packa
 
 /**
  * Returns the path of the compiled version of a source file. Worker threads and child processes need it, because they
- * run outside Jest's transform. `source` is relative to the package root, such as `src/runtime/nats/embedded-broker/worker.ts`.
+ * run outside Jest's transform. `source` is relative to the package root, such as `src/nats/embedded-broker/worker.ts`.
  */
 export function compiledEntry(source: string): string {
   return join(PACKAGE_ROOT, 'dist', source.replace(/\.ts$/, '.js'));

@@ -1,8 +1,8 @@
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join, relative, resolve } from 'node:path';
 import { globSync } from 'tinyglobby';
+import { findUpward } from '../features/simulators/lockstep/runner-command.js';
 import { openTypeScriptProject, type TypeScriptProject } from './typescript/project.js';
-import { findUpward } from './typescript/runner-command.js';
 import { isTypeScriptFile } from './typescript/user-modules.js';
 
 /**

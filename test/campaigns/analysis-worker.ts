@@ -1,5 +1,5 @@
-import type { SeedTally } from '../../src/engine/explore/tally.js';
-import { serveTasks } from '../../src/engine/explore/worker-pool.js';
+import type { SeedTally } from '../../src/features/search/explore/tally.js';
+import { serveTasks } from '../../src/run/worker-pool.js';
 import { CAMPAIGNS } from './registry.js';
 
 /** A case whose seeds have all been run. */

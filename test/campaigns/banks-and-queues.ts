@@ -1,4 +1,4 @@
-import { createSeedTally } from '../../src/engine/explore/tally.js';
+import { createSeedTally } from '../../src/features/search/explore/tally.js';
 import { compareBankWithTwin, compareQueueWithTwin } from '../support/linearizability/compare-with-twins.js';
 import type { Campaign } from './campaign.js';
 

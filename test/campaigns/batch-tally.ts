@@ -1,6 +1,6 @@
-import { describeEarlyStop } from '../../src/app/explore/early-stop.js';
-import { createSeedTally, mergeTally, type SeedTally } from '../../src/engine/explore/tally.js';
-import type { SeedBatchResult } from '../../src/engine/explore/try-seeds.js';
+import { createSeedTally, mergeTally, type SeedTally } from '../../src/features/search/explore/tally.js';
+import type { SeedBatchResult } from '../../src/features/search/explore/try-seeds.js';
+import { describeEarlyStop } from '../../src/features/search/session/early-stop.js';
 
 /** A batch that stopped early must not look like a pass, so the stop counts as a broken run. */
 export function tallyOfBatch({ tally, stop }: SeedBatchResult): SeedTally {

@@ -1,8 +1,8 @@
-import { type SeedTally, tallyRun } from '../../src/engine/explore/tally.js';
-import { SCENARIO_CONTEXT } from '../../src/engine/run/open-scenario.js';
-import { runScenario } from '../../src/engine/run/run.js';
-import { parseScenario } from '../../src/engine/scenario/parse.js';
+import { type SeedTally, tallyRun } from '../../src/features/search/explore/tally.js';
 import { computeHistoryStatistics as inNumbers } from '../../src/report/statistics.js';
+import { SCENARIO_CONTEXT } from '../../src/run/open-scenario.js';
+import { runScenario } from '../../src/run/run.js';
+import { parseScenario } from '../../src/scenario/parse.js';
 import type { Campaign } from './campaign.js';
 import { countMigrations } from './migration.js';
 import { requireAllPass } from './require-all-pass.js';

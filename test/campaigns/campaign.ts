@@ -1,5 +1,5 @@
-import type { SeedTally } from '../../src/engine/explore/tally.js';
-import type { Scenario } from '../../src/engine/scenario/scenario.js';
+import type { SeedTally } from '../../src/features/search/explore/tally.js';
+import type { Scenario } from '../../src/scenario/scenario.js';
 
 /** A long randomized test: a set of named cases, each run on many seeds. */
 export interface Campaign {

@@ -1,4 +1,4 @@
-import { createSeedTally } from '../../src/engine/explore/tally.js';
+import { createSeedTally } from '../../src/features/search/explore/tally.js';
 import { checkCorruptedHistory } from '../support/checkers/corrupted-histories.js';
 import type { Campaign } from './campaign.js';
 

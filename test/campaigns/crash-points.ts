@@ -1,11 +1,11 @@
 import { rowsOfKind } from '../../checkers/analysis/event-index.js';
 import { runMilestonesOf } from '../../checkers/analysis/incarnations.js';
-import { SYSTEMS } from '../../src/engine/catalog/registry.js';
-import { createSeedTally, mergeTally, type SeedTally, tallyRun } from '../../src/engine/explore/tally.js';
-import { SCENARIO_CONTEXT } from '../../src/engine/run/open-scenario.js';
-import { checkInSimulation } from '../../src/engine/run/simulate.js';
-import { parseScenario } from '../../src/engine/scenario/parse.js';
+import { SYSTEMS } from '../../src/banks/registry.js';
+import { createSeedTally, mergeTally, type SeedTally, tallyRun } from '../../src/features/search/explore/tally.js';
 import type { History } from '../../src/history/history.js';
+import { SCENARIO_CONTEXT } from '../../src/run/open-scenario.js';
+import { checkInSimulation } from '../../src/run/simulate.js';
+import { parseScenario } from '../../src/scenario/parse.js';
 import type { Campaign } from './campaign.js';
 import {
   createScenarioRandom,

@@ -1,4 +1,4 @@
-import { createSeedTally } from '../../src/engine/explore/tally.js';
+import { createSeedTally } from '../../src/features/search/explore/tally.js';
 import { findModelMismatch } from '../support/disk/disk-model.js';
 import { findLostSave, type SaveStyle } from '../support/disk/save-by-rename.js';
 import { runVault, type VaultKind } from '../support/run/vault.js';

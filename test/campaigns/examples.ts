@@ -1,9 +1,9 @@
 import { basename, join } from 'node:path';
 import { bundledScenarioFiles } from '../../src/app/scenario-files.js';
-import { BANK_SYSTEMS } from '../../src/engine/catalog/registry.js';
-import { openScenario } from '../../src/engine/run/open-scenario.js';
-import { withNodeCommand, withSeed } from '../../src/engine/scenario/overrides.js';
-import type { Scenario } from '../../src/engine/scenario/scenario.js';
+import { BANK_SYSTEMS } from '../../src/banks/registry.js';
+import { openScenario } from '../../src/run/open-scenario.js';
+import { withNodeCommand, withSeed } from '../../src/scenario/overrides.js';
+import type { Scenario } from '../../src/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import type { Campaign } from './campaign.js';
 import { requireAllPass } from './require-all-pass.js';

@@ -1,4 +1,4 @@
-import { createSeedTally, type SeedTally } from '../../src/engine/explore/tally.js';
+import { createSeedTally, type SeedTally } from '../../src/features/search/explore/tally.js';
 import { combineChanges, listIrrelevantChanges } from '../support/verdicts/irrelevant-changes.js';
 import {
   findChangedVerdict,

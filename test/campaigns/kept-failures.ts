@@ -2,7 +2,7 @@ import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { FINDING_FOLDER, PROTOCOLS } from '../../bench/finding/protocols.js';
 import { EXIT } from '../../src/app/exit-code.js';
-import { createSeedTally } from '../../src/engine/explore/tally.js';
+import { createSeedTally } from '../../src/features/search/explore/tally.js';
 import { runCli } from '../support/cli/run-cli.js';
 import type { Campaign } from './campaign.js';
 import { requireAllPass } from './require-all-pass.js';

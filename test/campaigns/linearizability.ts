@@ -1,13 +1,13 @@
 import { runChecker } from '../../checkers/core/run-checker.js';
-import { linearizability } from '../../checkers/linearizability/checker.js';
-import type { TimedOp } from '../../checkers/linearizability/search.js';
+import { linearizability } from '../../checkers/more/linearizability/checker.js';
+import type { TimedOp } from '../../checkers/more/linearizability/search.js';
 import { importOperations } from '../../src/api/histories.js';
-import { adaptCustomModel } from '../../src/app/custom-model.js';
-import type { CustomModel } from '../../src/app/guard-model.js';
-import { createSeedTally, type SeedTally } from '../../src/engine/explore/tally.js';
+import { adaptCustomModel } from '../../src/features/logs/models/custom-model.js';
+import type { CustomModel } from '../../src/features/logs/models/guard-model.js';
+import { findLinearizationFlaw } from '../../src/features/logs/verify/linearization/verify.js';
+import { createSeedTally, type SeedTally } from '../../src/features/search/explore/tally.js';
 import type { LinearizationCertificate } from '../../src/history/certificate.js';
-import { integerIn, keyedRandom, randomSequence } from '../../src/runtime/node-api/random.js';
-import { findLinearizationFlaw } from '../../src/verify/linearization/verify.js';
+import { integerIn, keyedRandom, randomSequence } from '../../src/hosts/node-api/random.js';
 import { generateObjectLog, type ObjectLogLine } from '../generators/linearizability/object-logs.js';
 import {
   type PlainObject,

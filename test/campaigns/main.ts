@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { Command, InvalidArgumentError } from 'commander';
-import type { SeedTally } from '../../src/engine/explore/tally.js';
+import type { SeedTally } from '../../src/features/search/explore/tally.js';
 import type { CampaignAnalysis } from './campaign.js';
 import { parseIntegerOption } from './integer-option.js';
 import { CAMPAIGNS } from './registry.js';

@@ -1,10 +1,10 @@
 import { rowsOfKind, txAt } from '../../checkers/analysis/event-index.js';
-import { type SeedTally, tallyRun } from '../../src/engine/explore/tally.js';
-import { SCENARIO_CONTEXT } from '../../src/engine/run/open-scenario.js';
-import { checkInSimulation } from '../../src/engine/run/simulate.js';
-import { parseScenario } from '../../src/engine/scenario/parse.js';
-import type { Scenario } from '../../src/engine/scenario/scenario.js';
+import { type SeedTally, tallyRun } from '../../src/features/search/explore/tally.js';
 import type { History } from '../../src/history/history.js';
+import { SCENARIO_CONTEXT } from '../../src/run/open-scenario.js';
+import { checkInSimulation } from '../../src/run/simulate.js';
+import { parseScenario } from '../../src/scenario/parse.js';
+import type { Scenario } from '../../src/scenario/scenario.js';
 import type { Campaign } from './campaign.js';
 import { createScenarioRandom, faultableMessageTypes, migrationMessageTypes, randomFault } from './random-scenarios.js';
 import { requireAllPass } from './require-all-pass.js';

@@ -1,8 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { SYSTEMS } from '../../src/engine/catalog/registry.js';
-import { openScenario } from '../../src/engine/run/open-scenario.js';
-import type { NodeRun, Scenario } from '../../src/engine/scenario/scenario.js';
+import { SYSTEMS } from '../../src/banks/registry.js';
+import { openScenario } from '../../src/run/open-scenario.js';
+import type { NodeRun, Scenario } from '../../src/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 
 /** Returns the name of every mutant, as system/mutant. */

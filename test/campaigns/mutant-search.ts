@@ -1,5 +1,5 @@
-import type { SeedTally } from '../../src/engine/explore/tally.js';
-import { withSeed } from '../../src/engine/scenario/overrides.js';
+import type { SeedTally } from '../../src/features/search/explore/tally.js';
+import { withSeed } from '../../src/scenario/overrides.js';
 import type { Campaign } from './campaign.js';
 import { allMutantNames, expectedRulesOf, referenceScenariosFor, withMutantNodes } from './mutant-catalog.js';
 

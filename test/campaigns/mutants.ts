@@ -1,4 +1,4 @@
-import { withSeed } from '../../src/engine/scenario/overrides.js';
+import { withSeed } from '../../src/scenario/overrides.js';
 import type { Campaign } from './campaign.js';
 import { allMutantNames, expectedRulesOf, openMutantScenario, withReferenceNodes } from './mutant-catalog.js';
 

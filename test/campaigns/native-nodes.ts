@@ -1,9 +1,9 @@
 import { planGeneratedSource } from '../../bench/generated-source.js';
-import { repeatRun } from '../../src/engine/explore/determinism.js';
-import { type ScenarioSource, scenarioOfSeed } from '../../src/engine/explore/scenario-source.js';
-import { tallyRun } from '../../src/engine/explore/tally.js';
-import { searchPolicyOf } from '../../src/engine/explore/try-seeds.js';
-import { checkInSimulation } from '../../src/engine/run/simulate.js';
+import { type ScenarioSource, scenarioOfSeed } from '../../src/features/search/explore/scenario-source.js';
+import { tallyRun } from '../../src/features/search/explore/tally.js';
+import { searchPolicyOf } from '../../src/features/search/explore/try-seeds.js';
+import { repeatRun } from '../../src/run/determinism.js';
+import { checkInSimulation } from '../../src/run/simulate.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { NATIVE_COUNTERS } from '../support/native-counters.js';
 import type { Campaign } from './campaign.js';

@@ -1,7 +1,7 @@
 import type { BankConfig } from '../../src/banks/bank/config.js';
 import { program as raftBank } from '../../src/banks/bank/node.js';
-import { withSeed } from '../../src/engine/scenario/overrides.js';
-import type { NodeProgram } from '../../src/runtime/node-api/program.js';
+import type { NodeProgram } from '../../src/hosts/node-api/program.js';
+import { withSeed } from '../../src/scenario/overrides.js';
 import { createPrimaryBank, gossipBank, withReplies } from '../support/open-bank/programs.js';
 import { bankScenario, ROUGH_BANK_RUN } from '../support/open-bank/run-bank.js';
 import type { Campaign } from './campaign.js';

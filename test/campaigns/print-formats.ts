@@ -1,5 +1,5 @@
-import { decodeAssignmentText } from '../../src/app/assignment/read-text.js';
-import { createSeedTally } from '../../src/engine/explore/tally.js';
+import { decodeAssignmentText } from '../../src/features/courses/inputs/read-text.js';
+import { createSeedTally } from '../../src/features/search/explore/tally.js';
 import { stripLogPrefixes } from '../../src/support/plain-text.js';
 import type { Campaign } from './campaign.js';
 import { checkAssignmentOutput } from './outputs.js';

@@ -1,7 +1,7 @@
-import { SYSTEMS } from '../../src/engine/catalog/registry.js';
-import { SCENARIO_CONTEXT } from '../../src/engine/run/open-scenario.js';
-import { parseScenario } from '../../src/engine/scenario/parse.js';
-import type { Scenario } from '../../src/engine/scenario/scenario.js';
+import { SYSTEMS } from '../../src/banks/registry.js';
+import { SCENARIO_CONTEXT } from '../../src/run/open-scenario.js';
+import { parseScenario } from '../../src/scenario/parse.js';
+import type { Scenario } from '../../src/scenario/scenario.js';
 import type { Campaign } from './campaign.js';
 import { createScenarioRandom, faultableMessageTypes, randomFault } from './random-scenarios.js';
 

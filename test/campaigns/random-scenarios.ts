@@ -1,5 +1,5 @@
-import { SYSTEMS } from '../../src/engine/catalog/registry.js';
-import { integerIn, keyedRandom, randomSequence } from '../../src/runtime/node-api/random.js';
+import { SYSTEMS } from '../../src/banks/registry.js';
+import { integerIn, keyedRandom, randomSequence } from '../../src/hosts/node-api/random.js';
 
 export type ScenarioRandom = ReturnType<typeof createScenarioRandom>;
 

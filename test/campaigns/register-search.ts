@@ -1,5 +1,5 @@
-import { createSeedTally } from '../../src/engine/explore/tally.js';
-import { keyedRandom, randomSequence } from '../../src/runtime/node-api/random.js';
+import { createSeedTally } from '../../src/features/search/explore/tally.js';
+import { keyedRandom, randomSequence } from '../../src/hosts/node-api/random.js';
 import { type RandomBelow, REGISTER_KINDS } from '../generators/linearizability/register-histories.js';
 import {
   compareRegisterSearch,

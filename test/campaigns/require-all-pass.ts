@@ -1,4 +1,4 @@
-import type { SeedTally } from '../../src/engine/explore/tally.js';
+import type { SeedTally } from '../../src/features/search/explore/tally.js';
 
 /** A `findProblems` for cases in which every run must pass. */
 export function requireAllPass(name: string, { runs, pass, firstNonPass }: SeedTally): string[] {

@@ -1,5 +1,5 @@
 import { planResharding } from '../../src/banks/reshard/plan.js';
-import { createSeedTally } from '../../src/engine/explore/tally.js';
+import { createSeedTally } from '../../src/features/search/explore/tally.js';
 import { bruteForceOptimum, findPlanFlaws } from '../support/reshard/brute-force.js';
 import { randomPlannerCase } from '../support/reshard/problems.js';
 import type { Campaign } from './campaign.js';

@@ -1,5 +1,5 @@
-import { createSeedTally, mergeTally, type SeedTally } from '../../src/engine/explore/tally.js';
-import { runWorkerPool } from '../../src/engine/explore/worker-pool.js';
+import { createSeedTally, mergeTally, type SeedTally } from '../../src/features/search/explore/tally.js';
+import { runWorkerPool } from '../../src/run/worker-pool.js';
 import type { FinishedCase } from './analysis-worker.js';
 import type { CampaignAnalysis } from './campaign.js';
 import { CAMPAIGNS } from './registry.js';

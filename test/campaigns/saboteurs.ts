@@ -7,7 +7,7 @@ export const saboteursCampaign: Campaign = {
   description: 'the search of every system passes its correct node and fails each saboteur, at three time scales',
   seeds: 50,
   minSeeds: 8,
-  // CI gets its part of the matrix from test/contracts/saboteurs/search.test.ts.
+  // CI gets its part of the matrix from test/features/search/saboteurs.slow.test.ts.
   sampleSize: 1,
   seedsFor: (name, seeds) => (CELLS.get(name)!.mustPass ? seeds : SEEDS_TO_FAIL),
   cases: () => [...CELLS.keys()],

@@ -1,9 +1,9 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { BANK_SYSTEMS } from '../../src/engine/catalog/registry.js';
-import { tallyRun } from '../../src/engine/explore/tally.js';
-import { openScenario } from '../../src/engine/run/open-scenario.js';
-import { withSeed } from '../../src/engine/scenario/overrides.js';
+import { BANK_SYSTEMS } from '../../src/banks/registry.js';
+import { tallyRun } from '../../src/features/search/explore/tally.js';
+import { openScenario } from '../../src/run/open-scenario.js';
+import { withSeed } from '../../src/scenario/overrides.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { runTwice } from '../support/run-twice.js';
 import type { Campaign } from './campaign.js';

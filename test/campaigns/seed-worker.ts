@@ -1,6 +1,6 @@
-import { createSeedTally, mergeTally, type SeedTally } from '../../src/engine/explore/tally.js';
-import { trySeeds } from '../../src/engine/explore/try-seeds.js';
-import { serveTasks } from '../../src/engine/explore/worker-pool.js';
+import { createSeedTally, mergeTally, type SeedTally } from '../../src/features/search/explore/tally.js';
+import { trySeeds } from '../../src/features/search/explore/try-seeds.js';
+import { serveTasks } from '../../src/run/worker-pool.js';
 import { tallyOfBatch } from './batch-tally.js';
 import { CAMPAIGNS } from './registry.js';
 

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { planGeneratedSource } from '../../bench/generated-source.js';
 import type { OptionFlags } from '../../src/app/options/run-request.js';
-import { repeatRun } from '../../src/engine/explore/determinism.js';
-import { type ScenarioSource, scenarioOfSeed } from '../../src/engine/explore/scenario-source.js';
-import { evaluateExploration } from '../../src/engine/explore/search-obligations.js';
-import { tallyRun } from '../../src/engine/explore/tally.js';
-import { checkInSimulation } from '../../src/engine/run/simulate.js';
+import { type ScenarioSource, scenarioOfSeed } from '../../src/features/search/explore/scenario-source.js';
+import { evaluateExploration } from '../../src/features/search/explore/search-obligations.js';
+import { tallyRun } from '../../src/features/search/explore/tally.js';
+import { repeatRun } from '../../src/run/determinism.js';
+import { checkInSimulation } from '../../src/run/simulate.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import type { Campaign } from './campaign.js';

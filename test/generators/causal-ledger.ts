@@ -1,6 +1,6 @@
 import type { History } from '../../src/history/history.js';
 import { minimalHeader } from '../../src/history/io/hand-written.js';
-import { integerIn, keyedRandom, randomSequence } from '../../src/runtime/node-api/random.js';
+import { integerIn, keyedRandom, randomSequence } from '../../src/hosts/node-api/random.js';
 import { historyOfStoreCalls, type StoreCall } from '../support/checkers/store-histories.js';
 
 export function historyOfLedgerCalls(calls: readonly StoreCall[], accounts: Record<string, number>): History {

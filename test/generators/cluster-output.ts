@@ -1,4 +1,4 @@
-import { integerIn, keyedRandom, randomSequence } from '../../src/runtime/node-api/random.js';
+import { integerIn, keyedRandom, randomSequence } from '../../src/hosts/node-api/random.js';
 
 /** The shape of a generated input for paxos-bank or shard-bank, and of a correct output for it. */
 export interface ClusterOutputShape {

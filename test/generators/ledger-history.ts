@@ -1,4 +1,4 @@
-import { integerIn, keyedRandom } from '../../src/runtime/node-api/random.js';
+import { integerIn, keyedRandom } from '../../src/hosts/node-api/random.js';
 import {
   applyUpdate,
   type Balances,

@@ -1,4 +1,4 @@
-import { createDraws } from '../../src/engine/explore/generate/draws.js';
+import { createDraws } from '../../src/features/search/generate/draws.js';
 import type { SystemSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';

@@ -1,7 +1,7 @@
 import type { Header, SystemSpec } from '../../src/history/header.js';
 import { minimalHeader } from '../../src/history/io/hand-written.js';
 import type { Recorder } from '../../src/history/recorder.js';
-import { integerIn, keyedRandom, randomSequence } from '../../src/runtime/node-api/random.js';
+import { integerIn, keyedRandom, randomSequence } from '../../src/hosts/node-api/random.js';
 import { recordHistoryBytes } from './record-history.js';
 
 const NODES = 16;

@@ -1,5 +1,5 @@
 import { minimalHeader } from '../../src/history/io/hand-written.js';
-import { integerIn, keyedRandom, randomSequence } from '../../src/runtime/node-api/random.js';
+import { integerIn, keyedRandom, randomSequence } from '../../src/hosts/node-api/random.js';
 
 export interface StoreLoad {
   /** `renamed` is Touchstone's format with the user's own names for operations and fields. */

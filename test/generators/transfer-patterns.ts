@@ -1,4 +1,4 @@
-import { integerIn, keyedRandom, randomSequence } from '../../src/runtime/node-api/random.js';
+import { integerIn, keyedRandom, randomSequence } from '../../src/hosts/node-api/random.js';
 
 /** Returns a sampler of pairs of positions from 0 to `count - 1`. */
 type Pattern = (count: number, random: () => number) => () => [number, number];

@@ -1,12 +1,12 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { load } from 'js-yaml';
-import { convertCompose } from '../../src/cli/starters/compose/convert.js';
-import type { Repository } from '../../src/cli/starters/compose/repository.js';
+import { convertCompose } from '../../src/features/services/compose/convert.js';
+import type { Repository } from '../../src/features/services/compose/repository.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 
 const FOLDER = '/shop';
-const TEST_DATA = join(PACKAGE_ROOT, 'test/contracts/compose/testdata');
+const TEST_DATA = join(PACKAGE_ROOT, 'test/features/services/compose/testdata');
 
 /** `files` has the texts by relative path. */
 export function createMemoryRepository(folder: string, files: Record<string, string>): Repository {

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { findCachedFolder } from '../../src/runtime/hosts/sim/native/cache.js';
+import { findCachedFolder } from '../../src/features/simulators/native/cache.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 
 /** A threaded node for `g-counter`. See the README beside the sources. */
@@ -14,7 +14,7 @@ export interface NativeCounter {
   build(): string[];
 }
 
-const SOURCES = join(PACKAGE_ROOT, 'test/contracts/native-link/testdata/counters');
+const SOURCES = join(PACKAGE_ROOT, 'test/features/simulators/native-link/testdata/counters');
 const DURABLE = join(SOURCES, 'durable.yaml');
 
 /** Runs a compiler in the sources' folder, with the output folder in place of `OUT`, and returns that folder. */

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { discardPooledProcesses } from '../../src/runtime/hosts/sim/lockstep/pool.js';
+import { discardPooledProcesses } from '../../src/features/simulators/lockstep/pool.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 
 /** Returns an empty folder whose files can import this checkout as `touchstone`, and its packages. */

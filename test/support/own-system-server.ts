@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { violatedRules } from '../../checkers/core/expected-verdict.js';
-import { openScenario } from '../../src/engine/run/open-scenario.js';
-import { runInSimulation } from '../../src/engine/run/simulate.js';
+import { openScenario } from '../../src/run/open-scenario.js';
+import { runInSimulation } from '../../src/run/simulate.js';
 
 /** Simulates one server. `operations` start on line 2, one per line. `handle` maps a request and a Map to the reply's fields. */
 export function simulateWithServer(

@@ -1,7 +1,7 @@
-import { type Divergence, repeatThoroughly } from '../../src/engine/explore/determinism.js';
-import type { RunResult } from '../../src/engine/run/result.js';
-import { runInSimulation } from '../../src/engine/run/simulate.js';
-import type { Scenario } from '../../src/engine/scenario/scenario.js';
+import { type Divergence, repeatThoroughly } from '../../src/run/determinism.js';
+import type { RunResult } from '../../src/run/result.js';
+import { runInSimulation } from '../../src/run/simulate.js';
+import type { Scenario } from '../../src/scenario/scenario.js';
 
 /** Runs a scenario and repeats it, unless it hangs. */
 export function runTwice(scenario: Scenario): { result: RunResult; divergence: Divergence | undefined } {

@@ -14,7 +14,7 @@ const started = globSync('{src,checkers}/**/*.ts', { cwd: PACKAGE_ROOT, ignore: 
 );
 
 test('every file that is started as a process or worker thread is bundled', () => {
-  expect(started).toEqual(expect.arrayContaining(['src/engine/explore/worker.ts', 'src/engine/run/child.ts']));
+  expect(started).toEqual(expect.arrayContaining(['src/features/search/explore/worker.ts', 'src/run/child.ts']));
   expect(started.filter((entry) => !BUNDLE_ENTRIES.includes(entry))).toEqual([]);
 });
 

@@ -9,22 +9,22 @@ export const COMMAND_ENTRY = 'src/cli/main.ts';
 /** The processes and threads that need much of the product. */
 export const WORKER_ENTRIES = [
   'src/app/run/run-worker.ts',
-  'src/app/distributed/conformance/record-worker.ts',
-  'src/engine/explore/shrink/confirm-worker.ts',
-  'src/engine/explore/variants/worker.ts',
-  'src/engine/explore/worker.ts',
-  'src/engine/run/child.ts',
-  'src/engine/run/live/check-worker.ts',
+  'src/features/workers/conformance/record-worker.ts',
+  'src/features/search/shrink/confirm-worker.ts',
+  'src/features/search/variants/worker.ts',
+  'src/features/search/explore/worker.ts',
+  'src/run/child.ts',
+  'src/features/shell/live/check-worker.ts',
 ];
 
 /** Those that need little of it. They have their own small bundles, and use no cache, so a simulator can run them. */
 export const STANDALONE_ENTRIES = [
   'src/cli/progress/ticker-worker.ts',
   'src/support/typescript/compiler-main.ts',
-  'src/runtime/members/adapter/adapter-main.ts',
-  'src/runtime/members/real/ownership/probe-main.ts',
-  'src/runtime/hosts/sim/lockstep/monitor-worker.ts',
-  'src/runtime/nats/embedded-broker/worker.ts',
+  'src/features/clusters/adapter/adapter-main.ts',
+  'src/features/clusters/real/ownership/probe-main.ts',
+  'src/features/simulators/lockstep/monitor-worker.ts',
+  'src/nats/embedded-broker/worker.ts',
 ];
 
 export const BUNDLE_ENTRIES = [...LIBRARY_ENTRIES, NODE_ENTRY, COMMAND_ENTRY, ...WORKER_ENTRIES, ...STANDALONE_ENTRIES];

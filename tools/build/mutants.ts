@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { brotliCompressSync, constants } from 'node:zlib';
 import { context } from 'esbuild';
-import { SYSTEMS } from '../../src/engine/catalog/registry.js';
+import { SYSTEMS } from '../../src/banks/registry.js';
+import { mutantArchivePath } from '../../src/banks/system/mutant.js';
+import { applyMutantDiff } from '../../src/banks/system/mutant-diff.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
-import { mutantArchivePath } from '../../src/systems/mutant.js';
-import { applyMutantDiff } from '../../src/systems/mutant-diff.js';
 import type { BuiltFile } from './update-dist.js';
 
 const readSource = (file: string) => readFileSync(join(PACKAGE_ROOT, file), 'utf8');

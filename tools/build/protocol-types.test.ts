@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { SYSTEMS } from '../../src/engine/catalog/registry.js';
+import { SYSTEMS } from '../../src/banks/registry.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { expectGolden } from '../../test/support/golden.js';
 import { generateProtocolFiles, protocolNameOf } from './protocol-types.js';

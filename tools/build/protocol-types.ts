@@ -1,7 +1,7 @@
-import { BANKS } from '../../src/engine/catalog/registry.js';
+import { BANKS } from '../../src/banks/registry.js';
+import type { MaelstromSystem } from '../../src/features/maelstrom/workloads/define.js';
+import { MAELSTROM_SYSTEMS } from '../../src/features/maelstrom/workloads/workloads.js';
 import type { SystemSpec } from '../../src/history/header.js';
-import type { MaelstromSystem } from '../../src/systems/maelstrom/define.js';
-import { MAELSTROM_SYSTEMS } from '../../src/systems/maelstrom/workloads.js';
 
 /** Translates the specs of the built-in systems into the types of `touchstone/node`. */
 

@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { load } from 'js-yaml';
 import { globSync } from 'tinyglobby';
+import { SYSTEMS } from '../../src/banks/registry.js';
 import { describeExampleNode } from '../../src/cli/starters/node.js';
-import { SYSTEMS } from '../../src/engine/catalog/registry.js';
-import { openScenario } from '../../src/engine/run/open-scenario.js';
-import { digestShippedScenario, SHIPPED_DIGESTS_FILE } from '../../src/engine/run/scenario-author.js';
+import { openScenario } from '../../src/run/open-scenario.js';
+import { digestShippedScenario, SHIPPED_DIGESTS_FILE } from '../../src/run/scenario-author.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { type BuiltFile, GENERATED_FILES } from './update-dist.js';
 
@@ -26,7 +26,7 @@ export function listShippedScenarios(): BuiltFile[] {
 
 /**
  * A run sees a scenario with its short forms expanded. Parsing all files would slow the build, so this parses only those that may use
- * short forms. test/contracts/verdicts/authors.test.ts fails if another file does.
+ * short forms. test/contracts/verdicts/authors.slow.test.ts fails if another file does.
  */
 function readDocument(file: string): Record<string, unknown> {
   const document = Object(load(readFileSync(file, 'utf8')));

@@ -11,7 +11,7 @@ const rows = readJobTable(PACKAGE_ROOT);
 const slices = listSlices(rows);
 
 test('the fixed part and the slices together hold every test file once', () => {
-  // The tests of the templates run in the projects that test/contracts/templates creates.
+  // The tests of the templates run in the projects that test/product/templates creates.
   const files = repositoryFiles().filter((file) => file.endsWith('.test.ts') && !file.startsWith('examples/'));
   expect([...FIXED_PARTS, ...slices].flatMap((part) => listTestFiles(PACKAGE_ROOT, [part])).sort()).toEqual(files);
 });

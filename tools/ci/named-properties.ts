@@ -5,9 +5,9 @@ export const PROPERTY_FOLDERS: Readonly<Record<string, readonly string[]>> = {
   'causal-delivery': ['causal-delivery'],
   'read-your-writes': [
     'read-your-writes',
-    'monotonic-reads',
-    'monotonic-writes',
-    'writes-follow-reads',
+    'more/monotonic-reads',
+    'more/monotonic-writes',
+    'more/writes-follow-reads',
     'analysis/sessions',
   ],
   'snapshot-consistency': ['snapshot-consistency'],
@@ -18,21 +18,21 @@ export const PROPERTY_FOLDERS: Readonly<Record<string, readonly string[]>> = {
 
 /** These files test many checkers. The title of each test names its checker. */
 export const SHARED_CHECKER_TESTS = [
-  'test/contracts/checkers/contract.test.ts',
+  'test/contracts/checkers/contract.slow.test.ts',
   'test/contracts/checkers/explanations.test.ts',
-  'test/contracts/checkers/golden.test.ts',
-  'test/contracts/checkers/variants.test.ts',
-  'test/contracts/verdicts/hazards.test.ts',
+  'test/contracts/checkers/golden.slow.test.ts',
+  'test/contracts/checkers/variants.slow.test.ts',
+  'test/contracts/verdicts/hazards.slow.test.ts',
 ];
 
 const MEMBER_TESTS = 'checkers/core/member-evidence.test.ts';
 const OTHER_TESTS: Readonly<Record<string, readonly string[]>> = {
-  'read-your-writes': ['test/contracts/checkers/session-guarantees.test.ts'],
+  'read-your-writes': ['test/contracts/checkers/session-guarantees.slow.test.ts'],
   'causal-delivery': [MEMBER_TESTS],
   'snapshot-consistency': [MEMBER_TESTS],
   'mutual-exclusion': [MEMBER_TESTS],
-  serializability: ['test/contracts/checkers/imported-logs.test.ts'],
-  'money-conservation': ['test/contracts/checkers/imported-logs.test.ts'],
+  serializability: ['test/features/logs/imported-logs.test.ts'],
+  'money-conservation': ['test/features/logs/imported-logs.test.ts'],
 };
 
 /** Returns the test files of a property that belong to these parts of CI, or else all. */

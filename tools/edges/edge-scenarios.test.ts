@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { BANK_SYSTEMS } from '../../src/engine/catalog/registry.js';
+import { BANK_SYSTEMS } from '../../src/banks/registry.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { expectGolden } from '../../test/support/golden.js';
 import { BANK_EDGES } from './banks/bank.js';

@@ -3,14 +3,14 @@
  * and unusual sizes. They are kept as files, so that `run`, baselines and workers treat them like any other.
  */
 
-import { formatScenarioYaml } from '../../src/engine/explore/shrink/yaml-writer.js';
+import { UNKNOWN_FIELD } from '../../src/banks/system/peers.js';
+import { requirementsOf } from '../../src/banks/system/requirements.js';
+import { formatScenarioYaml } from '../../src/features/search/shrink/yaml-writer.js';
 import { ERROR_CODES } from '../../src/history/error-codes.js';
 import { holdersOf } from '../../src/history/groups.js';
-import { createRunPlacement } from '../../src/runtime/clients/placement.js';
-import { startCoroutine } from '../../src/runtime/clients/session.js';
+import { createRunPlacement } from '../../src/run/clients/placement.js';
+import { startCoroutine } from '../../src/run/clients/session.js';
 import { groupByKey } from '../../src/support/collections.js';
-import { UNKNOWN_FIELD } from '../../src/systems/peers.js';
-import { requirementsOf } from '../../src/systems/requirements.js';
 import { expectCodes, listInvalidSteps } from './invalid-requests.js';
 import type { Call, EdgeProfile, Fields } from './profile.js';
 import { createScript, listBasicMoves } from './script.js';

@@ -1,4 +1,4 @@
-import type { System } from '../../src/systems/api/system.js';
+import type { System } from '../../src/banks/system/system.js';
 
 export type Fields = Record<string, unknown>;
 

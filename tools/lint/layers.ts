@@ -1,73 +1,59 @@
 import { posix } from 'node:path';
+import { BUNDLE_ENTRIES } from '../build/entry-points.js';
 
-const BASE = ['src/support', 'src/history'];
-const NODE_API = [...BASE, 'src/runtime/node-api', 'src/runtime/members/api'];
-const SYSTEM_API = [...NODE_API, 'src/runtime/clients', 'src/systems/api', 'checkers'];
-const SYSTEMS = [...SYSTEM_API, 'src/systems'];
-const CATALOG = [...SYSTEMS, 'src/engine/catalog/registry.ts'];
-const HOSTS = [...NODE_API, 'src/runtime/network', 'src/runtime/nats', 'src/runtime/clients', 'src/runtime/hosts'];
-const RUNS = [
-  ...CATALOG,
-  ...HOSTS,
-  'src/history/io',
-  'src/runtime/faults',
-  'src/runtime/members',
-  'src/runtime/outside',
-  'src/runtime/program',
-  'src/engine/scenario',
-  'src/engine/run',
-  'src/engine/service',
+/** The core imports no feature, and a feature imports only those of earlier rows. */
+export const FEATURE_ORDER: readonly (readonly string[])[] = [
+  ['simulators', 'maelstrom', 'logs'],
+  ['clusters'],
+  ['courses'],
+  ['search'],
+  ['services'],
+  ['shell', 'bench'],
+  ['workers', 'selftest'],
 ];
-const SEARCH = [...RUNS, 'src/engine/explore', 'src/engine/service/observe'];
-const APP = [...SEARCH, 'src/history/import', 'src/report', 'src/engine/service/suite', 'src/app'];
-const PRODUCT = [...APP, 'src/verify', 'src/engine/selftest'];
 
-/**
- * The layers of the product, each with the other layers that it may import. A file belongs to the layer with the
- * longest matching path.
- */
+/** Lists the features that this one may import. */
+export const listEarlierFeatures = (feature: string): string[] =>
+  FEATURE_ORDER.slice(
+    0,
+    FEATURE_ORDER.findIndex((row) => row.includes(feature)),
+  ).flat();
+
+/** Returns the feature to which a source or test file belongs. The links are the other half of the simulators. */
+export function featureOf(path: string): string | undefined {
+  return path.startsWith('links/') ? 'simulators' : /^(?:src|test)\/features\/([^/]+)\//.exec(path)?.[1];
+}
+
+const BASE = ['src/support', 'src/history', 'specs'];
+const SYSTEMS = [...BASE, 'checkers', 'src/hosts/node-api', 'src/run/clients', 'src/banks/system'];
+const RUNS = [...SYSTEMS, 'src/banks/registry.ts', 'src/scenario', 'src/run', 'src/hosts', 'src/nats'];
+const APP = [...RUNS, 'src/report', 'src/app', 'src/conform'];
+
+/** What the files in a folder may import besides that folder. The longest matching path decides. */
 export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   'src/support': [],
-  'src/history': ['src/support'],
-  'src/history/io': BASE,
-  'src/history/import': [...BASE, 'src/history/io'],
-  // The verifier must not share code with the checkers, or one bug could affect both.
-  'src/verify': ['src/history'],
-  checkers: [...BASE, 'specs'],
-  'src/runtime/node-api': BASE,
-  'src/runtime/members/api': [...BASE, 'src/runtime/node-api'],
-  'src/banks/common/paxos': ['src/runtime/node-api'],
-  'src/runtime/clients': NODE_API,
-  'src/systems/api': SYSTEM_API,
-  'src/systems': [...SYSTEM_API, 'specs'],
-  'src/banks': [...SYSTEMS, 'src/banks/common/paxos', 'specs'],
-  // Below the command line and the library, only this file may import a bank. The rest asks a `System` for its fields.
-  'src/engine/catalog/registry.ts': [...SYSTEMS, 'src/banks'],
-  'src/runtime/faults': NODE_API,
-  'src/runtime/network': [...NODE_API, 'src/runtime/faults'],
-  'src/runtime/nats': [...BASE, 'src/runtime/network'],
-  'src/runtime/hosts': HOSTS,
-  'src/engine/scenario': [...CATALOG, 'src/runtime/faults', 'specs'],
-  'src/runtime/members': [...HOSTS, 'src/runtime/faults', 'checkers'],
-  'src/runtime/outside': [...HOSTS, 'src/runtime/faults', 'src/runtime/members'],
-  'src/runtime/program': [...HOSTS, 'src/runtime/members'],
-  'src/engine/run': [...RUNS, 'src/history/import'],
-  // A run performs the trials of its scenario, and shared members are a run, so these two import each other.
-  'src/engine/service': RUNS,
-  'src/engine/service/observe': SEARCH,
-  'src/engine/service/suite': SEARCH,
-  'src/engine/explore': SEARCH,
-  'src/engine/selftest': RUNS,
+  'src/history': BASE,
+  checkers: BASE,
+  'src/hosts/node-api': BASE,
+  'src/banks': SYSTEMS,
+  'src/banks/common/paxos': ['src/hosts/node-api'],
+  'src/scenario': RUNS,
+  'src/run': RUNS,
+  'src/hosts': RUNS,
+  'src/nats': RUNS,
   'src/report': [...BASE, 'checkers'],
   'src/app': APP,
-  'src/api': [...PRODUCT, 'src/banks'],
-  'src/app/distributed': PRODUCT,
-  'src/cli': [...PRODUCT, 'src/app/distributed', 'src/banks'],
-  links: ['src/support', 'src/runtime/node-api', 'src/runtime/hosts'],
-  specs: [],
+  'src/conform': APP,
+  'src/api': [...APP, 'src/banks'],
+  'src/cli': [...APP, 'src/banks'],
+  'src/feature.ts': ['src', 'checkers'],
+  'src/features': ['src', 'checkers', 'specs'],
+  // The verifier must not share code with the checkers, or one bug could affect both.
+  'src/features/logs/verify': BASE,
+  links: ['src/support', 'src/hosts', 'src/features/simulators'],
 };
 
-/** The parts of the service path. In addition to the rules of its layer, each may import only the earlier ones. */
+/** The parts of the service path. Each may import only the earlier ones. */
 export const SERVICE_ORDER = [
   'waits.ts',
   'model',
@@ -78,19 +64,13 @@ export const SERVICE_ORDER = [
   'perform/sessions',
   'observe',
   'suite',
-].map((part) => `src/engine/service/${part}`);
+].map((part) => `src/features/services/${part}`);
 
 const isWithin = (path: string, parent: string) => path === parent || path.startsWith(`${parent}/`);
 
 function importsLaterServicePart(path: string, target: string): boolean {
   const rankOf = (file: string) => SERVICE_ORDER.findIndex((part) => isWithin(file, part));
-  return isWithin(path, 'src/engine/service') && rankOf(target) > rankOf(path);
-}
-
-function layerOf(path: string): string | undefined {
-  return Object.keys(LAYERS)
-    .filter((layer) => isWithin(path, layer))
-    .sort((a, b) => b.length - a.length)[0];
+  return rankOf(path) >= 0 && rankOf(target) > rankOf(path);
 }
 
 /** Returns the module specifiers that a source imports, including type-only and dynamic imports. */
@@ -106,13 +86,28 @@ export function resolveImport(from: string, module: string): string | undefined 
   return posix.join(posix.dirname(from), module).replace(/\.js$/, '.ts');
 }
 
+/** Returns why a product file may not import another one, or undefined if it may. */
+function whyForbidden(path: string, target: string): string | undefined {
+  const [own, imported] = [path, target].map(featureOf);
+  if (imported !== undefined && imported !== own) {
+    if (own === undefined) return isWithin(path, 'src/features') ? undefined : 'the core imports no feature';
+    if (!listEarlierFeatures(own).includes(imported)) return `${own} does not come after ${imported} in FEATURE_ORDER`;
+  }
+  if (imported === undefined && isWithin(target, 'src/features'))
+    return BUNDLE_ENTRIES.includes(path) ? undefined : 'only entry points import the list of features';
+  if (importsLaterServicePart(path, target)) return 'it comes later in SERVICE_ORDER';
+  const [layer] = Object.keys(LAYERS)
+    .filter((folder) => isWithin(path, folder))
+    .sort((a, b) => b.length - a.length);
+  if (layer === undefined) return 'the file belongs to no row of LAYERS';
+  return [layer, ...LAYERS[layer]].some((folder) => isWithin(target, folder)) ? undefined : `see ${layer} in LAYERS`;
+}
+
 /** Returns one message for each import of a product file that the layering forbids. */
 export function forbiddenImports(path: string, source: string): string[] {
-  const layer = layerOf(path);
-  if (layer === undefined) return [`${path} belongs to no layer: add it to LAYERS in tools/lint/layers.ts`];
-  const allowed = [layer, ...LAYERS[layer]!];
-  return importsOf(source)
-    .flatMap((module) => resolveImport(path, module) ?? [])
-    .filter((target) => !allowed.includes(layerOf(target) ?? '') || importsLaterServicePart(path, target))
-    .map((target) => `${path} (layer ${layer}) must not import ${target}`);
+  const targets = new Set(importsOf(source).flatMap((module) => resolveImport(path, module) ?? []));
+  return [...targets].flatMap((target) => {
+    const reason = whyForbidden(path, target);
+    return reason === undefined ? [] : [`${path} must not import ${target}: ${reason}`];
+  });
 }

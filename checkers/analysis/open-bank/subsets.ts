@@ -1,5 +1,5 @@
-import type { TransferEntry } from '../../linearizability/bank/ledger.js';
-import { createTransferPool, enumerateTransferSets } from '../../linearizability/bank/transfer-sets.js';
+import type { TransferEntry } from '../../more/linearizability/bank/ledger.js';
+import { createTransferPool, enumerateTransferSets } from '../../more/linearizability/bank/transfer-sets.js';
 import type { BalanceLimit } from './calls.js';
 import type { Leg, LegChange } from './legs.js';
 

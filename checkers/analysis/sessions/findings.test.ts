@@ -3,7 +3,7 @@ import { historyFromEvents, minimalHeader } from '../../../src/history/io/hand-w
 import { explainTestHistory } from '../../../test/support/checkers/explanations.js';
 import type { Checker } from '../../core/checker.js';
 import { runChecker } from '../../core/run-checker.js';
-import { monotonicWrites } from '../../monotonic-writes/checker.js';
+import { monotonicWrites } from '../../more/monotonic-writes/checker.js';
 import { readYourWrites } from '../../read-your-writes/checker.js';
 
 /** One successful operation: its client, the node it went to, its arguments and its result. */

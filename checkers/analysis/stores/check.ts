@@ -12,7 +12,7 @@ import { importedWorkloadLogOf } from '../../../src/history/workload-log.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import type { Checker, Findings } from '../../core/checker.js';
 import { createFindings, MAX_LISTED_VIOLATIONS, unsupportedFindings } from '../../core/findings.js';
-import { checkInterpretations } from '../../linearizability/interpretations.js';
+import { checkInterpretations } from '../../more/linearizability/interpretations.js';
 import { askedMembersOf } from '../asked-members.js';
 import { oncePerHistory } from '../once-per-history.js';
 import { clientOperationsOf } from '../operations.js';

@@ -1,10 +1,10 @@
-import { SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
-import { checkInSimulation } from '../../../src/engine/run/simulate.js';
-import { parseScenario } from '../../../src/engine/scenario/parse.js';
 import type { EventLine } from '../../../src/history/event.js';
 import type { Header } from '../../../src/history/header.js';
 import { historyFromEvents } from '../../../src/history/io/hand-written.js';
-import { FAULTS } from '../../../src/runtime/faults/registry.js';
+import { FAULTS } from '../../../src/run/faults/registry.js';
+import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
+import { checkInSimulation } from '../../../src/run/simulate.js';
+import { parseScenario } from '../../../src/scenario/parse.js';
 import { concludeRun } from '../obligations/conclude.js';
 import { isBlocking, isNote } from '../obligations/obligation.js';
 import { measureExercise } from './exercise.js';

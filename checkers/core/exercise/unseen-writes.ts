@@ -11,7 +11,7 @@ import { transactionsOf } from '../../../src/history/transactions/from-history.j
 import { MICRO_OP, TX_OUTCOME } from '../../../src/history/transactions/model.js';
 import { tokenText } from '../../../src/history/transactions/tokens.js';
 import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
-import { readRecordedObjects } from '../../linearizability/recorded-objects.js';
+import { readRecordedObjects } from '../../more/linearizability/recorded-objects.js';
 
 /**
  * A run with writes and reads in which no read saw a write, so that a node that stores nothing gives the same results.

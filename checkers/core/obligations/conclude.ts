@@ -1,8 +1,8 @@
+import { listTrialObligations } from '../../../src/features/services/compare/obligations.js';
+import { hasTrials } from '../../../src/features/services/compare/trial-results.js';
 import type { History } from '../../../src/history/history.js';
 import { withCheckFields } from '../../../src/history/meaning-view.js';
 import { splitMessageLines } from '../../../src/support/plain-text.js';
-import { listTrialObligations } from '../../compare/obligations.js';
-import { hasTrials } from '../../compare/trial-results.js';
 import { describeUnhandledMessage } from '../../diagnosis/unhandled-message.js';
 import { measureExercise, type RunExercise } from '../exercise/exercise.js';
 import { countAsPassIfHeld } from '../exercise/hazards.js';

@@ -12,7 +12,7 @@ import { didYouMean } from '../../../src/support/did-you-mean.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
 import { adviseOnUnfiredFaults, explainFutileFault, explainUnmatchedRequest } from '../../analysis/futile-faults.js';
 import { hasOccurred } from '../../analysis/observed-conditions.js';
-import { describeExitCause } from '../../protocol/exit-summary.js';
+import { describeExitCause } from '../../more/protocol/exit-summary.js';
 import { hasMessageBetweenNodes } from '../exercise/fault-touch.js';
 import {
   faultImpactOf,

@@ -12,7 +12,7 @@ import { nodeAt } from '../../analysis/incarnations.js';
 import { oncePerHistory } from '../../analysis/once-per-history.js';
 import { isExpected } from '../../analysis/operation-steps.js';
 import { clientOperationsOf, ENDED_INFO, ENDED_OK, PENDING } from '../../analysis/operations.js';
-import { findAdapterErrorReplies } from '../../progress/adapter-errors.js';
+import { findAdapterErrorReplies } from '../../more/progress/adapter-errors.js';
 import { faultImpactOf } from '../exercise/faults.js';
 import { findUntoleratedFault } from '../preconditions.js';
 import { runChecker } from '../run-checker.js';

@@ -1,5 +1,5 @@
+import { findCertificateFlaw } from '../../../src/features/logs/verify/verify.js';
 import type { Certificate } from '../../../src/history/certificate.js';
-import { findCertificateFlaw } from '../../../src/verify/verify.js';
 import { parseListLog, parseVersionedLog } from '../../../test/support/transactions/parse-ordered-log.js';
 import { createSplitMixRandom, randomTransactions } from '../../../test/support/transactions/random-transactions.js';
 import { ISOLATION_LEVELS, type IsolationLevel } from '../levels.js';

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { GoBuildRequest, GoBuildResult } from '../../../src/runtime/hosts/sim/lockstep/wasi/go-modules.js';
+import type { GoBuildRequest, GoBuildResult } from '../../../src/features/simulators/lockstep/wasi/go-modules.js';
 import { buildGoModule } from './build.js';
 import { hasOwnLink, listPackages } from './packages.js';
 import { createAtomically, GoBuildError, inspectToolchain } from './toolchain.js';

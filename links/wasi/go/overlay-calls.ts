@@ -1,8 +1,8 @@
 /** The imports that the overlay adds to Go's standard library. overlay-files.ts declares them. */
 
-import { integerIn, keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
-import { createStallSites, type StallSite } from '../../../src/runtime/node-api/stall-sites.js';
-import type { LinkStalls } from '../../../src/runtime/node-api/stalls.js';
+import { createStallSites, type StallSite } from '../../../src/features/simulators/stalls/sites.js';
+import { integerIn, keyedRandom, randomSequence } from '../../../src/hosts/node-api/random.js';
+import type { LinkStalls } from '../../../src/hosts/node-api/stalls.js';
 import { FD_FLAGS } from '../descriptors.js';
 import { ErrnoError, IncarnationEndError, refuseModule } from '../errors.js';
 import { beginDescriptorSync } from '../file-calls.js';

@@ -1,9 +1,9 @@
-import { createScenarioDocument } from '../../engine/scenario/document.js';
-import type { Scenario } from '../../engine/scenario/scenario.js';
-import { ScenarioError, type ScenarioProblem } from '../../engine/scenario/scenario-error.js';
-import { MAX_SCENARIO_NODES } from '../../engine/scenario/schema/nodes.js';
-import { readYaml } from '../../engine/scenario/yaml/tree.js';
-import { parseCountFlag } from '../bench/bench-flags.js';
+import { parseCountFlag } from '../../features/bench/run/bench-flags.js';
+import { createScenarioDocument } from '../../scenario/document.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import { ScenarioError, type ScenarioProblem } from '../../scenario/scenario-error.js';
+import { MAX_SCENARIO_NODES } from '../../scenario/schema/nodes.js';
+import { readYaml } from '../../scenario/yaml/tree.js';
 import { UsageError } from '../usage-error.js';
 import type { ParsedOptions } from './run-request.js';
 

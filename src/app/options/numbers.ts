@@ -1,4 +1,4 @@
-import { parseDuration } from '../../runtime/node-api/duration.js';
+import { parseDuration } from '../../hosts/node-api/duration.js';
 import { UsageError } from '../usage-error.js';
 
 /** Parses a flag's value as a safe integer of at least `min`. Throws UsageError. */

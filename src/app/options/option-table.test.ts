@@ -1,8 +1,8 @@
 import { createFullProgram } from '../../cli/program.js';
-import { openScenario } from '../../engine/run/open-scenario.js';
-import { jobDigest } from '../distributed/job/compare-jobs.js';
-import { describeJob } from '../distributed/job/describe-job.js';
-import { parseJobDescription } from '../distributed/job/job-description.js';
+import { jobDigest } from '../../features/workers/job/compare-jobs.js';
+import { describeJob } from '../../features/workers/job/describe-job.js';
+import { parseJobDescription } from '../../features/workers/job/job-description.js';
+import { openScenario } from '../../run/open-scenario.js';
 import { rerunArguments } from '../run/run-one.js';
 import { resolveScenarioFiles } from '../scenario-files.js';
 import { flagOfOption, optionSpecOf, VERDICT_OPTIONS } from './option-table.js';

@@ -1,4 +1,4 @@
-import { DEFAULT_MAX_PAIRS, DEFAULT_MAX_STEPS } from '../../engine/service/plan/choose-steps.js';
+import { DEFAULT_MAX_PAIRS, DEFAULT_MAX_STEPS } from '../../features/services/plan/choose-steps.js';
 import { type OptionValue, OPTION_VALUES as VALUES } from './option-values.js';
 
 export interface OptionSpec {

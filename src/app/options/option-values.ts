@@ -1,5 +1,5 @@
-import { SIMULATOR_CHOICES } from '../../engine/scenario/simulator-choice.js';
-import { TRANSPORTS } from '../../runtime/node-api/transport.js';
+import { TRANSPORTS } from '../../hosts/node-api/transport.js';
+import { SIMULATOR_CHOICES } from '../../scenario/simulator-choice.js';
 import { UsageError } from '../usage-error.js';
 import { parseFractionFlag, parseIntegerFlag, parseJobsFlag, parseTimeoutFlag } from './numbers.js';
 

@@ -1,5 +1,5 @@
 import type { Checker } from '../../../checkers/core/checker.js';
-import type { CheckOverrides } from '../../engine/run/check-run.js';
+import type { CheckOverrides } from '../../run/check-run.js';
 import { redactUrls } from '../../support/redact.js';
 import { loadCheckers } from '../checker-files.js';
 import {

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { readTraffic } from '../../features/clusters/report/run-traffic.js';
+import type { CapturedTraffic } from '../../features/clusters/traffic/exchange.js';
 import type { History } from '../../history/history.js';
-import type { CapturedTraffic } from '../../history/traffic/exchange.js';
 import {
   createOverviewEntry,
   type OverviewEntry,
@@ -18,7 +19,6 @@ import { pluralize } from '../../support/pluralize.js';
 import { readNodeLogs } from './node-logs.js';
 import { isStream, writeOutputFile } from './output-paths.js';
 import { openPageFolder } from './page-folder.js';
-import { readTraffic } from './run-traffic.js';
 
 /** The bundled browser script of the timeline. */
 const TIMELINE_SCRIPT = join(PACKAGE_ROOT, 'dist', 'timeline.js');

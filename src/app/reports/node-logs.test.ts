@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { sampleHistory } from '../../../test/support/report/sample-history.js';
+import { createStampedLog } from '../../features/simulators/lockstep/stamped-log.js';
+import { createOutputFile } from '../../hosts/process/output-file.js';
 import { placeLogs } from '../../report/html/place-logs.js';
-import { createOutputFile } from '../../runtime/hosts/process/output-file.js';
-import { createStampedLog } from '../../runtime/hosts/sim/lockstep/stamped-log.js';
 import { addSecretVariables } from '../../support/redact.js';
 import { readNodeLogs } from './node-logs.js';
 

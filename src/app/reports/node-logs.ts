@@ -1,14 +1,14 @@
 import { lstatSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { RunResult } from '../../engine/run/result.js';
+import { KEPT_MEMBERS_FOLDER, listMemberFiles } from '../../features/clusters/members/member-files.js';
+import { splitStamp } from '../../features/simulators/lockstep/stamped-log.js';
 import { ID_PATTERN } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import { listAllMembers } from '../../history/member-lists.js';
+import { MAX_LOG_BYTES } from '../../hosts/process/bounded-log.js';
+import { lineTimesPath, parseLineTimes } from '../../hosts/process/line-times.js';
 import type { NodeLog } from '../../report/node-log.js';
-import { MAX_LOG_BYTES } from '../../runtime/hosts/process/bounded-log.js';
-import { lineTimesPath, parseLineTimes } from '../../runtime/hosts/process/line-times.js';
-import { splitStamp } from '../../runtime/hosts/sim/lockstep/stamped-log.js';
-import { KEPT_MEMBERS_FOLDER, listMemberFiles } from '../../runtime/members/member-files.js';
+import type { RunResult } from '../../run/result.js';
 
 const MAX_FILES_PER_MEMBER = 10;
 

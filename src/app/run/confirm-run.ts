@@ -2,26 +2,26 @@ import { readFileSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { listFindingIds } from '../../../checkers/core/finding-id.js';
 import { concludeIncomplete } from '../../../checkers/core/obligations/conclude.js';
-import { firstDivergence } from '../../engine/explore/determinism.js';
 import {
   allowSnapshots,
   hasUntestedSnapshot,
   isRestored,
   reviewSnapshots,
-} from '../../engine/explore/snapshot-runs.js';
-import { traceDivergence } from '../../engine/explore/traced-runs.js';
-import { searchHostOf } from '../../engine/run/host-traits.js';
-import { hasNativeNodes } from '../../engine/run/native-nodes.js';
-import type { RunResult } from '../../engine/run/result.js';
-import { runScenario } from '../../engine/run/run.js';
-import type { ScenarioRunOptions } from '../../engine/run/run-options.js';
-import { recordInterruptibly } from '../../engine/run/simulate.js';
-import type { Scenario } from '../../engine/scenario/scenario.js';
-import type { Symptom } from '../../report/conformance/causes.js';
+} from '../../features/clusters/simulated/snapshot-runs.js';
+import { traceDivergence } from '../../features/search/explore/traced-runs.js';
+import { formatCallDifference } from '../../features/search/session/early-stop.js';
+import type { Symptom } from '../../features/services/report/causes.js';
+import { discardPooledProcesses } from '../../features/simulators/lockstep/pool.js';
+import { hasNativeNodes } from '../../features/simulators/native/native-nodes.js';
 import { escapeTerminal } from '../../report/escape.js';
-import { discardPooledProcesses } from '../../runtime/hosts/sim/lockstep/pool.js';
+import { firstDivergence } from '../../run/determinism.js';
+import { searchHostOf } from '../../run/host-traits.js';
+import type { RunResult } from '../../run/result.js';
+import { runScenario } from '../../run/run.js';
+import type { ScenarioRunOptions } from '../../run/run-options.js';
+import { recordInterruptibly } from '../../run/simulate.js';
+import type { Scenario } from '../../scenario/scenario.js';
 import type { AppContext } from '../context.js';
-import { formatCallDifference } from '../explore/early-stop.js';
 
 /**
  * Something may escape the native simulator, and a snapshot may change a run. One repetition shows both, so a run is simulated

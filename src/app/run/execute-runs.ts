@@ -1,9 +1,10 @@
 import { setImmediate } from 'node:timers/promises';
-import type { EarlyStop } from '../../engine/explore/try-seeds.js';
-import { occupiesFixedPorts } from '../../engine/run/proxy-use.js';
+import type { RunCoverage } from '../../conform/report/conformance-run.js';
+import { occupiesFixedPorts } from '../../features/clusters/setup/proxy-use.js';
+import type { EarlyStop } from '../../features/search/explore/try-seeds.js';
+import { canShareMembers, type SessionPool } from '../../features/services/perform/sessions/session-pool.js';
 import type { History } from '../../history/history.js';
 import { readHistoryFile } from '../../history/io/read.js';
-import type { RunCoverage } from '../../report/conformance/conformance-run.js';
 import type { Report } from '../../report/report.js';
 import { type AppContext, withSignal } from '../context.js';
 import { EXIT, exitCodeOf } from '../exit-code.js';
@@ -15,7 +16,6 @@ import { describeHostChoice } from './host-choice.js';
 import type { PlannedRun } from './plan-runs.js';
 import { type RunHooks, rerunArguments } from './run-one.js';
 import { performRunTask, type RunSink, type RunTask, type RunTaskResult } from './run-task.js';
-import { canShareMembers, type SessionPool } from './session-pool.js';
 
 /** A run that has ended in any way. Every run that starts gets one, so that it appears in the report files. */
 export interface FinishedRun {

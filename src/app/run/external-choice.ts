@@ -1,6 +1,6 @@
-import type { ExternalNodes } from '../../runtime/hosts/process/join/external-nodes.js';
-import { formatListenAddress, parseListenAddress } from '../../runtime/nats/listen-address.js';
-import { parseDuration } from '../../runtime/node-api/duration.js';
+import { parseDuration } from '../../hosts/node-api/duration.js';
+import type { ExternalNodes } from '../../hosts/process/join/external-nodes.js';
+import { formatListenAddress, parseListenAddress } from '../../nats/listen-address.js';
 import type { EXTERNAL_OPTIONS } from '../options/option-table.js';
 import type { ParsedOptions } from '../options/run-request.js';
 import { UsageError, unknownValueError } from '../usage-error.js';

@@ -1,6 +1,6 @@
-import { SYSTEMS } from '../../engine/catalog/registry.js';
-import type { Scenario } from '../../engine/scenario/scenario.js';
-import { FAULTS } from '../../runtime/faults/registry.js';
+import { SYSTEMS } from '../../banks/registry.js';
+import { FAULTS } from '../../run/faults/registry.js';
+import type { Scenario } from '../../scenario/scenario.js';
 import { chooseHost, describeHostChoice, hostChoiceFlags } from './host-choice.js';
 
 type Given = Pick<Scenario, 'definition' | 'file' | 'host' | 'nodes' | 'faults'>;

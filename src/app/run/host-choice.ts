@@ -1,10 +1,10 @@
-import { needsBroker, stdioNodesOf } from '../../engine/run/header.js';
-import { hasNativeNodes } from '../../engine/run/native-nodes.js';
-import { findUnsupportedFault } from '../../engine/run/unsupported-faults.js';
-import type { Scenario } from '../../engine/scenario/scenario.js';
-import type { ExternalNodes } from '../../runtime/hosts/process/join/external-nodes.js';
-import { whyNoSimulator } from '../../runtime/hosts/sim/native/availability.js';
-import { parseBrokerChoice } from '../../runtime/nats/open-broker.js';
+import { whyNoSimulator } from '../../features/simulators/native/availability.js';
+import { hasNativeNodes } from '../../features/simulators/native/native-nodes.js';
+import type { ExternalNodes } from '../../hosts/process/join/external-nodes.js';
+import { parseBrokerChoice } from '../../nats/open-broker.js';
+import { needsBroker, stdioNodesOf } from '../../run/header.js';
+import { findUnsupportedFault } from '../../run/unsupported-faults.js';
+import type { Scenario } from '../../scenario/scenario.js';
 import { didYouMean } from '../../support/did-you-mean.js';
 import { UsageError } from '../usage-error.js';
 import { chooseExternalNodes, type ExternalFlags, formatExternalFlags } from './external-choice.js';

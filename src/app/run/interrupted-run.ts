@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { writeUncheckedRun } from '../../engine/run/run.js';
-import type { InterruptedRun } from '../../engine/run/simulation-watch.js';
+import { writeUncheckedRun } from '../../run/run.js';
+import type { InterruptedRun } from '../../run/simulation-watch.js';
 import type { AppContext } from '../context.js';
 import { writeOutputFile } from '../reports/output-paths.js';
 import { formatScenarioFor } from '../scenario-files.js';

@@ -1,13 +1,13 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { isSystemCommand } from '../../engine/run/open-system.js';
-import type { Scenario } from '../../engine/scenario/scenario.js';
-import { ScenarioError, type ScenarioProblem } from '../../engine/scenario/scenario-error.js';
+import type { System } from '../../banks/system/system.js';
 import { traitsOf } from '../../history/traits.js';
+import { isSystemCommand } from '../../run/open-system.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import { ScenarioError, type ScenarioProblem } from '../../scenario/scenario-error.js';
 import { didYouMean } from '../../support/did-you-mean.js';
 import { findMissingScript, searchPathFolders, whyNotRunnable } from '../../support/executable-check.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
-import type { System } from '../../systems/api/system.js';
 import { UsageError } from '../usage-error.js';
 
 /**

@@ -1,21 +1,21 @@
 import { resolve } from 'node:path';
-import { openScenario, SCENARIO_CONTEXT } from '../../engine/run/open-scenario.js';
-import { withSeed } from '../../engine/scenario/overrides.js';
-import type { Scenario } from '../../engine/scenario/scenario.js';
-import { ScenarioError } from '../../engine/scenario/scenario-error.js';
-import type { System } from '../../systems/api/system.js';
+import type { System } from '../../banks/system/system.js';
+import { ensureMembersRunnable } from '../../features/clusters/setup/member-setup.js';
+import { ensurePcapPossible } from '../../features/clusters/setup/pcap-option.js';
+import { ensureMembersSimulable } from '../../features/simulators/missing-simulator.js';
+import { createProgramPreparer } from '../../features/simulators/simulated-programs.js';
+import { openScenario, SCENARIO_CONTEXT } from '../../run/open-scenario.js';
+import { withSeed } from '../../scenario/overrides.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import { ScenarioError } from '../../scenario/scenario-error.js';
 import type { AppContext } from '../context.js';
 import { openWithSettings } from '../options/deployment-settings.js';
 import type { RunRequest } from '../options/run-request.js';
 import { createOutputDirectory, ensureDirectoryWritable } from '../reports/output-paths.js';
 import { UsageError } from '../usage-error.js';
 import { chooseHost, externalNodesOf, type HostChoice, type HostFlags, UnsupportedHostError } from './host-choice.js';
-import { ensureMembersRunnable } from './member-setup.js';
-import { ensureMembersSimulable } from './missing-simulator.js';
 import { ensureProgramsRunnable } from './node-programs.js';
-import { ensurePcapPossible } from './pcap-option.js';
 import { createScenarioOverride, type RunOverrides } from './scenario-overrides.js';
-import { createProgramPreparer } from './simulated-programs.js';
 
 /** A scenario and the host chosen for it. */
 export interface PlannedRun {

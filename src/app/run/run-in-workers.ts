@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
-import type { KnownRun } from '../../engine/explore/hosted-work.js';
-import { countNearbySchedules } from '../../engine/explore/kept/nearby-schedule.js';
-import { hasHostablePrograms, userCommandsOf } from '../../engine/explore/user-programs.js';
-import { runWorkerPool } from '../../engine/explore/worker-pool.js';
-import { toPortableScenario } from '../../engine/run/open-system.js';
+import type { KnownRun } from '../../features/search/explore/hosted-work.js';
+import { countNearbySchedules } from '../../features/search/kept/nearby-schedule.js';
+import { toPortableScenario } from '../../run/open-system.js';
+import { hasHostablePrograms, userCommandsOf } from '../../run/user-programs.js';
+import { runWorkerPool } from '../../run/worker-pool.js';
 import { groupByKey } from '../../support/collections.js';
 import { listSecrets } from '../../support/redact.js';
 import type { AppContext } from '../context.js';

@@ -2,21 +2,27 @@ import { writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
-import { countNearbySchedules } from '../../engine/explore/kept/nearby-schedule.js';
-import { allowSnapshots, isDueToSnapshots, reviewSnapshots } from '../../engine/explore/snapshot-runs.js';
-import { hasUserPrograms } from '../../engine/explore/user-programs.js';
-import { hasNativeNodes } from '../../engine/run/native-nodes.js';
-import type { RunResult } from '../../engine/run/result.js';
-import { runScenario } from '../../engine/run/run.js';
-import type { RecordedSimulation, ScenarioRunOptions } from '../../engine/run/run-options.js';
-import type { RunProgress } from '../../engine/run/runner/progress.js';
-import { withSimulator } from '../../engine/scenario/overrides.js';
-import type { Scenario } from '../../engine/scenario/scenario.js';
+import { allowSnapshots, isDueToSnapshots, reviewSnapshots } from '../../features/clusters/simulated/snapshot-runs.js';
+import { countNearbySchedules } from '../../features/search/kept/nearby-schedule.js';
+import { confirmFinding, mergeDataFindings } from '../../features/services/perform/sessions/confirm-finding.js';
+import type { SessionPool } from '../../features/services/perform/sessions/session-pool.js';
+import { makeRoomFor, recordOnSharedMembers } from '../../features/services/perform/sessions/shared-run.js';
+import { noteRealTimeRun } from '../../features/simulators/missing-simulator.js';
+import { hasNativeNodes } from '../../features/simulators/native/native-nodes.js';
+import { describeNativeFallback, ensureNativeFallback } from '../../features/simulators/native-fallback.js';
+import { createProgramPreparer, reportSlowStartups } from '../../features/simulators/simulated-programs.js';
 import { HistoryError } from '../../history/io/errors.js';
+import { LinkLimitError } from '../../hosts/sim/not-simulable-error.js';
 import { escapeTerminal, stringifySafely } from '../../report/escape.js';
 import { runToJson } from '../../report/json.js';
 import type { Report } from '../../report/report.js';
-import { LinkLimitError } from '../../runtime/hosts/sim/not-simulable-error.js';
+import type { RunResult } from '../../run/result.js';
+import { runScenario } from '../../run/run.js';
+import type { RecordedSimulation, ScenarioRunOptions } from '../../run/run-options.js';
+import type { RunProgress } from '../../run/runner/progress.js';
+import { hasUserPrograms } from '../../run/user-programs.js';
+import { withSimulator } from '../../scenario/overrides.js';
+import type { Scenario } from '../../scenario/scenario.js';
 import { withErrorPath } from '../../support/error-path.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { publishWork } from '../../support/work-channel.js';
@@ -24,16 +30,10 @@ import type { AppContext } from '../context.js';
 import { asPathArgument } from '../options/command-line.js';
 import { checkOverridesOf, formatOptions, parseOptions, type RunRequest } from '../options/run-request.js';
 import { createOutputDirectory } from '../reports/output-paths.js';
-import { confirmFinding, mergeDataFindings } from './confirm-finding.js';
 import { type ConfirmedRun, confirmRun, hasFailedRun, type RepetitionPolicy } from './confirm-run.js';
 import { describeHostChoice, type HostChoice, hostChoiceFlags } from './host-choice.js';
-import { noteRealTimeRun } from './missing-simulator.js';
-import { describeNativeFallback, ensureNativeFallback } from './native-fallback.js';
 import type { PlannedRun } from './plan-runs.js';
 import { buildRunReport } from './run-report.js';
-import type { SessionPool } from './session-pool.js';
-import { makeRoomFor, recordOnSharedMembers } from './shared-run.js';
-import { createProgramPreparer, reportSlowStartups } from './simulated-programs.js';
 
 /** Lets a command add to the progress line and the report of a run in this process. */
 export interface RunHooks extends RepetitionPolicy {
@@ -110,7 +110,7 @@ export async function runAndReport(
         : await confirm(first.result, first.options, hooks);
       if (alone) again = rerunArguments({ scenario: alone.scenario, hostChoice }, request);
       if (countNearbySchedules(scenario) !== undefined && hostChoice.kind === 'sim' && !hasFailedRun(result)) {
-        const { runNearbySchedules } = await import('./run-nearby.js');
+        const { runNearbySchedules } = await import('../../features/search/kept/run-nearby.js');
         // The runs of a command share the cores.
         const jobs = Math.ceil(availableParallelism() / (request.jobs ?? 1));
         result = await runNearbySchedules(result, { ...options, recorded }, jobs);

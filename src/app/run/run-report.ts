@@ -1,23 +1,23 @@
 import { reportedStatisticsOf } from '../../../checkers/analysis/maelstrom-statistics.js';
 import { quoteMemberError } from '../../../checkers/core/member-output.js';
 import { hasServerErrorNote } from '../../../checkers/core/verdict.js';
-import { formatFlow } from '../../engine/explore/shrink/yaml-writer.js';
-import { explainCertificateDate } from '../../engine/run/members/certificate-date.js';
-import { findUntrustedSettings } from '../../engine/run/members/foreign-config.js';
-import { systemReference } from '../../engine/run/open-system.js';
-import type { RunResult } from '../../engine/run/result.js';
-import type { Scenario } from '../../engine/scenario/scenario.js';
-import { locateObligations } from '../../engine/scenario/source-lines.js';
-import { comparedValuesOf } from '../../history/import/warnings.js';
+import { describeRepeatedLine } from '../../features/clusters/report/log-steps.js';
+import { trafficOfRun } from '../../features/clusters/report/run-traffic.js';
+import { explainCertificateDate } from '../../features/clusters/supervision/certificate-date.js';
+import { findUntrustedSettings } from '../../features/clusters/supervision/foreign-config.js';
+import { addUnmatchedPatterns } from '../../features/courses/program/unmatched-patterns.js';
+import { comparedValuesOf } from '../../features/logs/formats/warnings.js';
+import { formatFlow } from '../../features/search/shrink/yaml-writer.js';
+import { explainServerErrors } from '../../features/services/report/server-errors.js';
 import { traitsOf } from '../../history/traits.js';
 import { explainChecks } from '../../report/explanation/explain.js';
-import { describeRepeatedLine } from '../../report/explanation/log-steps.js';
-import { explainServerErrors } from '../../report/explanation/server-errors.js';
 import type { Report } from '../../report/report.js';
+import { systemReference } from '../../run/open-system.js';
+import type { RunResult } from '../../run/result.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import { locateObligations } from '../../scenario/source-lines.js';
 import { formatOptions } from '../options/run-request.js';
 import { nodeLogsOfRun } from '../reports/node-logs.js';
-import { trafficOfRun } from '../reports/run-traffic.js';
-import { addUnmatchedPatterns } from './unmatched-patterns.js';
 
 /** Builds the report for a completed run. */
 export function buildRunReport(

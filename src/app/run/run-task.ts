@@ -1,8 +1,8 @@
-import { type EarlyStop, findEarlyStop } from '../../engine/explore/try-seeds.js';
-import type { RunResult } from '../../engine/run/result.js';
+import type { RunCoverage } from '../../conform/report/conformance-run.js';
+import { type EarlyStop, findEarlyStop } from '../../features/search/explore/try-seeds.js';
 import type { History } from '../../history/history.js';
-import type { RunCoverage } from '../../report/conformance/conformance-run.js';
 import type { Report } from '../../report/report.js';
+import type { RunResult } from '../../run/result.js';
 import type { AppContext } from '../context.js';
 import type { RunRequest } from '../options/run-request.js';
 import { explainError } from '../user-errors.js';

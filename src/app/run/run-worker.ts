@@ -1,15 +1,16 @@
 import { readFileSync } from 'node:fs';
-import { digestRun } from '../../engine/explore/determinism.js';
-import { type KnownRun, performHosted } from '../../engine/explore/hosted-work.js';
-import { sendInterimResult, serveTasks } from '../../engine/explore/worker-pool.js';
-import { fromPortableScenario, type PortableScenario } from '../../engine/run/open-system.js';
-import type { RunResult } from '../../engine/run/result.js';
-import { observeHistoryPaths } from '../../engine/run/run.js';
-import type { RecordedSimulation } from '../../engine/run/run-options.js';
-import { checkRecording, recordInSimulation } from '../../engine/run/simulate.js';
-import { findUnsupportedFeature } from '../../engine/run/unsupported-features.js';
-import { measureCoverage } from '../../report/conformance/conformance-run.js';
-import { withHostedNodes } from '../../runtime/hosts/sim/lockstep/hosted/hosting.js';
+import { measureCoverage } from '../../conform/report/conformance-run.js';
+import { type KnownRun, performHosted } from '../../features/search/explore/hosted-work.js';
+import { createSessionPool } from '../../features/services/perform/sessions/session-pool.js';
+import { withHostedNodes } from '../../features/simulators/lockstep/hosted/hosting.js';
+import { digestRun } from '../../run/determinism.js';
+import { fromPortableScenario, type PortableScenario } from '../../run/open-system.js';
+import type { RunResult } from '../../run/result.js';
+import { observeHistoryPaths } from '../../run/run.js';
+import type { RecordedSimulation } from '../../run/run-options.js';
+import { checkRecording, recordInSimulation } from '../../run/simulate.js';
+import { findUnsupportedFeature } from '../../run/unsupported-features.js';
+import { sendInterimResult, serveTasks } from '../../run/worker-pool.js';
 import type { Activity } from '../../support/activity.js';
 import { addSecrets, type Secret } from '../../support/redact.js';
 import type { AppContext } from '../context.js';
@@ -17,7 +18,6 @@ import { EXIT } from '../exit-code.js';
 import { checkOverridesOf, type OptionFlags, parseRunRequest, type RunRequest } from '../options/run-request.js';
 import { explainError } from '../user-errors.js';
 import { performRunTask, type RunSharing, type RunTask, type RunTaskResult } from './run-task.js';
-import { createSessionPool } from './session-pool.js';
 
 export interface WorkerRunTask extends Pick<RunTask, 'index' | 'hostChoice'> {
   scenario: PortableScenario;

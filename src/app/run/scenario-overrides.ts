@@ -1,12 +1,6 @@
-import {
-  withClientCommand,
-  withMutant,
-  withNodeCommand,
-  withSeed,
-  withSimulator,
-} from '../../engine/scenario/overrides.js';
-import type { Scenario } from '../../engine/scenario/scenario.js';
 import { traitsOf } from '../../history/traits.js';
+import { withClientCommand, withMutant, withNodeCommand, withSeed, withSimulator } from '../../scenario/overrides.js';
+import type { Scenario } from '../../scenario/scenario.js';
 import { ensureMutantHasNodes } from '../options/deployment-settings.js';
 import type { OptionsAffecting } from '../options/option-table.js';
 import type { ParsedOptions } from '../options/run-request.js';

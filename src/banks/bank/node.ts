@@ -1,6 +1,6 @@
-import { errorBody } from '../../runtime/node-api/errors.js';
-import type { Body, Message } from '../../runtime/node-api/message.js';
-import type { NodeProgram, Timer } from '../../runtime/node-api/program.js';
+import { errorBody } from '../../hosts/node-api/errors.js';
+import type { Body, Message } from '../../hosts/node-api/message.js';
+import type { NodeProgram, Timer } from '../../hosts/node-api/program.js';
 import type { BankConfig } from './config.js';
 import { createRaftLedger, type RaftTransfer } from './ledger.js';
 import { startRaft } from './raft.js';

@@ -1,4 +1,4 @@
-import type { Disk } from '../../runtime/node-api/disk.js';
+import type { Disk } from '../../hosts/node-api/disk.js';
 import { createWriteAheadLog } from '../common/paxos/write-ahead-log.js';
 
 /** An entry of the Raft log. The entry with which a leader starts its term has no command. */

@@ -1,5 +1,5 @@
-import type { Body } from '../../runtime/node-api/message.js';
-import type { Handlers, NodeContext, Timer } from '../../runtime/node-api/program.js';
+import type { Body } from '../../hosts/node-api/message.js';
+import type { Handlers, NodeContext, Timer } from '../../hosts/node-api/program.js';
 import type { RaftEntry, RaftStorage } from './raft-storage.js';
 
 /** One member of a Raft cluster with fixed membership. */

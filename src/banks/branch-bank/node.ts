@@ -1,6 +1,6 @@
-import { errorBody } from '../../runtime/node-api/errors.js';
-import type { Body, Message } from '../../runtime/node-api/message.js';
-import type { Handlers, NodeProgram } from '../../runtime/node-api/program.js';
+import { errorBody } from '../../hosts/node-api/errors.js';
+import type { Body, Message } from '../../hosts/node-api/message.js';
+import type { Handlers, NodeProgram } from '../../hosts/node-api/program.js';
 import { type BranchConfig, JOINT_ACCOUNT } from './config.js';
 import { createBranchOutbox } from './outbox.js';
 import {

@@ -1,5 +1,5 @@
-import type { Body } from '../../runtime/node-api/message.js';
-import type { NodeContext } from '../../runtime/node-api/program.js';
+import type { Body } from '../../hosts/node-api/message.js';
+import type { NodeContext } from '../../hosts/node-api/program.js';
 import { type BranchWrite, branchWriteId } from './replica.js';
 
 /** Maximum number of writes retransmitted to one peer at a time, oldest first. */

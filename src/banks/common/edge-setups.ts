@@ -1,4 +1,4 @@
-import type { SearchSetup } from '../../systems/api/system.js';
+import type { SearchSetup } from '../system/system.js';
 
 const LARGE_UNIT = 2 ** 33 + 1;
 

@@ -1,5 +1,5 @@
-import type { Body, EventFields, Message } from '../../runtime/node-api/message.js';
-import type { NodeContext } from '../../runtime/node-api/program.js';
+import type { Body, EventFields, Message } from '../../hosts/node-api/message.js';
+import type { NodeContext } from '../../hosts/node-api/program.js';
 
 /** One node's view of the critical section that all nodes share. */
 export interface LamportMutex {

@@ -1,7 +1,7 @@
 import type { LedgerBlock } from '../../history/block-hash.js';
-import { errorBody } from '../../runtime/node-api/errors.js';
-import type { Body, Message } from '../../runtime/node-api/message.js';
-import type { Handlers, NodeProgram } from '../../runtime/node-api/program.js';
+import { errorBody } from '../../hosts/node-api/errors.js';
+import type { Body, Message } from '../../hosts/node-api/message.js';
+import type { Handlers, NodeProgram } from '../../hosts/node-api/program.js';
 import type { LedgerConfig } from './config.js';
 import {
   appendBlock,

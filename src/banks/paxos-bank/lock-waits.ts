@@ -1,4 +1,4 @@
-import type { NodeContext, Timer } from '../../runtime/node-api/program.js';
+import type { NodeContext, Timer } from '../../hosts/node-api/program.js';
 
 /**
  * Lets transfers wait at the leader for their locks. A transfer takes its accounts in numeric order, and keeps the first while it

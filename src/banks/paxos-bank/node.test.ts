@@ -1,6 +1,6 @@
 import { createTestContext } from '../../../test/support/node-api/test-context.js';
-import { createMemoryDisk } from '../../runtime/node-api/memory-disk.js';
-import type { Body, Message } from '../../runtime/node-api/message.js';
+import { createMemoryDisk } from '../../hosts/node-api/memory-disk.js';
+import type { Body, Message } from '../../hosts/node-api/message.js';
 import { configureClusterBank } from '../common/cluster/config.js';
 import { program } from './node.js';
 

@@ -1,3 +1,4 @@
+import type { Body } from '../../hosts/node-api/message.js';
 import {
   accountEntriesOf,
   type ClientContext,
@@ -5,9 +6,8 @@ import {
   type ClientProgram,
   type OperationCoroutine,
   type SessionMemory,
-} from '../../runtime/clients/operation.js';
-import { TX_ARGUMENT } from '../../runtime/clients/operation-builders.js';
-import type { Body } from '../../runtime/node-api/message.js';
+} from '../../run/clients/operation.js';
+import { TX_ARGUMENT } from '../../run/clients/operation-builders.js';
 import {
   CLUSTER_READ_ARGUMENTS,
   clusterTransferArguments,

@@ -1,5 +1,5 @@
 import { createTestPlacement } from '../../../test/support/run/placement.js';
-import type { Body } from '../../runtime/node-api/message.js';
+import type { Body } from '../../hosts/node-api/message.js';
 import { requestWithRetries } from './request-routing.js';
 
 const OK = { type: 'balance_ok' };

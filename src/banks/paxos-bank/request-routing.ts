@@ -1,6 +1,6 @@
-import type { ClientContext, OperationCoroutine } from '../../runtime/clients/operation.js';
-import type { PlacementMap } from '../../runtime/clients/placement.js';
-import type { Body } from '../../runtime/node-api/message.js';
+import type { Body } from '../../hosts/node-api/message.js';
+import type { ClientContext, OperationCoroutine } from '../../run/clients/operation.js';
+import type { PlacementMap } from '../../run/clients/placement.js';
 
 /** How long a client waits for a reply before it tries the next node. */
 const REPLY_TIMEOUT_NS = 200e6;

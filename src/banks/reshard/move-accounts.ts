@@ -1,5 +1,5 @@
-import { MAX_ACCOUNTS_PER_MIGRATION, type MigrationArguments } from '../../runtime/clients/migration.js';
-import type { PlacementMap } from '../../runtime/clients/placement.js';
+import { MAX_ACCOUNTS_PER_MIGRATION, type MigrationArguments } from '../../run/clients/migration.js';
+import type { PlacementMap } from '../../run/clients/placement.js';
 
 export interface RequestedMove {
   account: string;

@@ -1,4 +1,4 @@
-import { integerIn, keyedRandom, randomSequence } from '../../runtime/node-api/random.js';
+import { integerIn, keyedRandom, randomSequence } from '../../hosts/node-api/random.js';
 import { contractHypergraph, createHypergraph } from './hypergraph.js';
 import { createPartition, moveVertex } from './partition.js';
 

@@ -1,4 +1,4 @@
-import { integerIn, keyedRandom, randomSequence } from '../../runtime/node-api/random.js';
+import { integerIn, keyedRandom, randomSequence } from '../../hosts/node-api/random.js';
 import { cheapestAssignment } from './relabel.js';
 
 function lowestTotal([row, ...rest]: number[][], free: number[]): number {

@@ -1,4 +1,4 @@
-import { keyedRandom, randomSequence } from '../../runtime/node-api/random.js';
+import { keyedRandom, randomSequence } from '../../hosts/node-api/random.js';
 
 /** The constraints and the objective of a search. Loads count only the touched accounts. */
 export interface PartitionGoal {

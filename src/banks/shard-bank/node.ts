@@ -1,7 +1,7 @@
 import { displayNameOfAccount } from '../../history/account-names.js';
-import { errorBody } from '../../runtime/node-api/errors.js';
-import type { Body, Message } from '../../runtime/node-api/message.js';
-import type { Handlers, NodeProgram } from '../../runtime/node-api/program.js';
+import { errorBody } from '../../hosts/node-api/errors.js';
+import type { Body, Message } from '../../hosts/node-api/message.js';
+import type { Handlers, NodeProgram } from '../../hosts/node-api/program.js';
 import { createClusterAccounts, type TransferCommand } from '../common/cluster/accounts.js';
 import { type ClusterBankConfig, createClusterLookup, createRequestValidator } from '../common/cluster/config.js';
 import { createFinalReadHandlers } from '../common/cluster/final-read-handlers.js';

@@ -1,5 +1,5 @@
-import type { Message } from '../../runtime/node-api/message.js';
-import type { NodeContext } from '../../runtime/node-api/program.js';
+import type { Message } from '../../hosts/node-api/message.js';
+import type { NodeContext } from '../../hosts/node-api/program.js';
 
 /** A node's unconsumed messages, by sender. Used in manual mode, where clients decide when a node consumes them. */
 export interface InboundChannels {

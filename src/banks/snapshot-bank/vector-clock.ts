@@ -1,5 +1,5 @@
-import type { Message } from '../../runtime/node-api/message.js';
-import type { NodeContext } from '../../runtime/node-api/program.js';
+import type { Message } from '../../hosts/node-api/message.js';
+import type { NodeContext } from '../../hosts/node-api/program.js';
 
 /** Maps each node to the number of its latest known event. A missing entry means 0. */
 export type VectorTimestamp = Readonly<Record<string, number>>;

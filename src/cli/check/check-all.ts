@@ -4,20 +4,20 @@ import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.
 import { buildUnreadableReport } from '../../app/reports/unreadable-report.js';
 import { UsageError } from '../../app/usage-error.js';
 import { userErrorMessage } from '../../app/user-errors.js';
-import type { CheckOverrides } from '../../engine/run/check-run.js';
+import { areSubmissions, checkSubmissions } from '../../features/courses/command/check-submissions.js';
+import { printPatternAdvice } from '../../features/courses/command/pattern-advice.js';
+import { writeCertificate } from '../../features/logs/certificate-file.js';
+import { AbortedRunError } from '../../features/logs/formats/store.js';
 import type { History } from '../../history/history.js';
-import { AbortedRunError } from '../../history/import/store.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
 import type { Report } from '../../report/report.js';
 import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
+import type { CheckOverrides } from '../../run/check-run.js';
 import { isInterruption } from '../../support/user-code-guards.js';
-import { areSubmissions, checkSubmissions } from '../assignment/check-submissions.js';
-import { printPatternAdvice } from '../assignment/pattern-advice.js';
 import { type CliConsole, createProgressLine } from '../console.js';
 import { handleCliError } from '../error-handler.js';
 import { misappliedBankFlags, printImportWarnings, startTimeBudget, warnIgnoredFlags } from '../flags/check-flags.js';
 import { type CheckCommandFlags, type CheckInput, resolveCheckInputs } from '../flags/check-inputs.js';
-import { writeCertificate } from '../output/certificate-file.js';
 import { openReports } from '../output/report-files.js';
 
 /** Checks every input, prints the results and writes the requested files. Returns the exit code. */

@@ -2,15 +2,15 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { Option } from 'commander';
 import { ensureDirectoryWritable } from '../../app/reports/output-paths.js';
+import { createDatabaseStarter, DATABASES } from '../../features/clusters/starters/database.js';
+import { createTemplateStarter, TEMPLATES } from '../../features/clusters/starters/templates.js';
+import { createComposeStarter } from '../../features/services/compose/starter.js';
 import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
 import { findFolderContaining } from '../../support/package-root.js';
 import type { AddCommand } from '../command.js';
 import { collectFlagValues } from '../flags/option-flags.js';
-import { createComposeStarter } from '../starters/compose/starter.js';
-import { createDatabaseStarter, DATABASES } from '../starters/database.js';
 import { createNodeStarter, STARTER_LANGUAGES } from '../starters/node.js';
 import { ignoreRunsFolder, type Starter, WORKFLOW_PATH } from '../starters/starter.js';
-import { createTemplateStarter, TEMPLATES } from '../starters/templates.js';
 
 interface Options {
   system: string;

@@ -6,8 +6,8 @@ import { ensureNodeCommandRunnable } from '../../app/run/node-programs.js';
 import { splitCommand } from '../../app/split-command.js';
 import { resolveSystemFlag } from '../../app/system-argument.js';
 import { UsageError } from '../../app/usage-error.js';
+import { JoinRefusedError } from '../../hosts/process/join/ticket.js';
 import { escapeTerminal } from '../../report/escape.js';
-import { JoinRefusedError } from '../../runtime/hosts/process/join/ticket.js';
 import type { AddCommand } from '../command.js';
 import type { CliConsole } from '../console.js';
 

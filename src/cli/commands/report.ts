@@ -9,14 +9,15 @@ import { writeHtmlReport } from '../../app/reports/html-file.js';
 import { ensureOutputFile } from '../../app/reports/output-kinds.js';
 import { writeOutputFile } from '../../app/reports/output-paths.js';
 import { UsageError } from '../../app/usage-error.js';
-import type { CheckOverrides } from '../../engine/run/check-run.js';
+import { areSubmissions } from '../../features/courses/command/check-submissions.js';
+import { writeCertificate } from '../../features/logs/certificate-file.js';
 import { rememberHistorySecrets } from '../../history/output-masking.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { findFirstDifference } from '../../report/first-difference.js';
 import { formatHistoryDifference, renderDifferencePage } from '../../report/html/difference-page.js';
 import { numberViolations } from '../../report/violations.js';
+import type { CheckOverrides } from '../../run/check-run.js';
 import { pluralize } from '../../support/pluralize.js';
-import { areSubmissions } from '../assignment/check-submissions.js';
 import { checkAllInputs, checkInput } from '../check/check-all.js';
 import type { AddCommand } from '../command.js';
 import type { CliConsole } from '../console.js';
@@ -28,7 +29,6 @@ import {
   parseCheckCommandFlags,
   resolveCheckInputs,
 } from '../flags/check-inputs.js';
-import { writeCertificate } from '../output/certificate-file.js';
 import { openReports } from '../output/report-files.js';
 
 interface Options extends CheckCommandFlags {

@@ -1,5 +1,4 @@
 import { Option } from 'commander';
-import { runWholeProgram, wantsWholeProgram } from '../../app/assignment/program-scenario.js';
 import { EXIT, exitCodeOf } from '../../app/exit-code.js';
 import { EXTERNAL_OPTIONS, PROGRAM_OPTIONS } from '../../app/options/option-table.js';
 import { parseRunRequest } from '../../app/options/run-request.js';
@@ -9,11 +8,12 @@ import { openScenarios, type PlannedRun, planRuns } from '../../app/run/plan-run
 import { resolveScenarioFiles } from '../../app/scenario-files.js';
 import { resolveSystemFlag } from '../../app/system-argument.js';
 import { UsageError } from '../../app/usage-error.js';
-import { formatScenarioProblems, ScenarioError } from '../../engine/scenario/scenario-error.js';
+import type { AssignmentFlags } from '../../features/courses/command/read-output.js';
+import { runAssignmentInput } from '../../features/courses/command/run-input.js';
+import { runWholeProgram, wantsWholeProgram } from '../../features/courses/inputs/program-scenario.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
-import type { AssignmentFlags } from '../assignment/read-output.js';
-import { runAssignmentInput } from '../assignment/run-input.js';
+import { formatScenarioProblems, ScenarioError } from '../../scenario/scenario-error.js';
 import type { AddCommand } from '../command.js';
 import type { CliConsole } from '../console.js';
 import { contextOf } from '../console.js';

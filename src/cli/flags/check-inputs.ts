@@ -1,21 +1,21 @@
 import type { Command, Option } from 'commander';
-import { INPUT_CONFIG_HELP, SETS_OPTION } from '../../app/assignment/input-settings.js';
 import type { CheckSelection } from '../../app/check-selection.js';
 import { type OptionsAffecting, VERDICT_OPTIONS } from '../../app/options/option-table.js';
 import { formatOptions } from '../../app/options/run-request.js';
 import { UsageError } from '../../app/usage-error.js';
-import type { CheckOverrides } from '../../engine/run/check-run.js';
-import { isSystemPath } from '../../engine/scenario/system-file/load.js';
-import type { History } from '../../history/history.js';
-import { findLogs } from '../../history/import/store.js';
-import { HistoryError } from '../../history/io/errors.js';
-import type { Report } from '../../report/report.js';
 import {
   type AssignmentFlags,
   assignmentOutputArgs,
   readAssignmentOutput,
   wantsAssignmentOutput,
-} from '../assignment/read-output.js';
+} from '../../features/courses/command/read-output.js';
+import { INPUT_CONFIG_HELP, SETS_OPTION } from '../../features/courses/inputs/input-settings.js';
+import { findLogs } from '../../features/logs/formats/store.js';
+import type { History } from '../../history/history.js';
+import { HistoryError } from '../../history/io/errors.js';
+import type { Report } from '../../report/report.js';
+import type { CheckOverrides } from '../../run/check-run.js';
+import { isSystemPath } from '../../scenario/system-file/load.js';
 import type { CliConsole } from '../console.js';
 import { addReportFlags, type ReportFlags } from '../output/report-files.js';
 import {

@@ -1,5 +1,5 @@
-import { type ConformanceRun, hasOnlyWarning } from '../../report/conformance/conformance-run.js';
-import type { ConformancePlan } from '../../report/conformance/summary.js';
+import { type ConformanceRun, hasOnlyWarning } from '../../conform/report/conformance-run.js';
+import type { ConformancePlan } from '../../conform/report/summary.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
 

@@ -1,6 +1,6 @@
 import { formatCommandLine } from '../../app/options/command-line.js';
+import type { JoinEvent } from '../../hosts/process/join/external-nodes.js';
 import { quoteShellWord } from '../../report/escape.js';
-import type { JoinEvent } from '../../runtime/hosts/process/join/external-nodes.js';
 import { redactUrls } from '../../support/redact.js';
 
 /** Returns the lines about external nodes. They are the only place that shows tickets. */

@@ -1,8 +1,8 @@
 import { EXIT } from '../../app/exit-code.js';
-import { finalAssignmentOutput } from '../../app/live/input-scenario.js';
 import type { RunRequest } from '../../app/options/run-request.js';
 import { executeRuns, type FinishedRun, type RunObserver } from '../../app/run/execute-runs.js';
 import type { PlannedRun } from '../../app/run/plan-runs.js';
+import { finalAssignmentOutput } from '../../features/courses/inputs/input-scenario.js';
 import { formatBriefResult, renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import { pluralize } from '../../support/pluralize.js';
 import { type CliConsole, contextOf } from '../console.js';

@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
-import { BANK_SYSTEMS, SYSTEMS } from '../../engine/catalog/registry.js';
+import { BANK_SYSTEMS, SYSTEMS } from '../../banks/registry.js';
+import { describeMaelstromNode } from '../../features/maelstrom/starter.js';
 import { VERSION } from '../../support/package-root.js';
 import { describeBankNode } from './banks.js';
 import { type ExampleLanguage, type ExampleNode, formatNodeFlags } from './example-node.js';
-import { describeMaelstromNode } from './maelstrom.js';
 import { readIfPresent, type Starter, WORKFLOW_PATH } from './starter.js';
 import { toTypeScript } from './typescript.js';
 

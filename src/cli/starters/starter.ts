@@ -1,7 +1,7 @@
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { EXAMPLE_LEFTOVERS, TARBALL_NAME } from '../../app/pack-package.js';
+import { EXAMPLE_LEFTOVERS, TARBALL_NAME } from '../../features/workers/job/pack-package.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 
 /** What `init` writes and prints. */

@@ -1,5 +1,5 @@
+import { type ConformanceSummary, type SkipReason, seedsOfScenario } from '../../conform/report/summary.js';
 import { pluralize } from '../../support/pluralize.js';
-import { type ConformanceSummary, type SkipReason, seedsOfScenario } from '../conformance/summary.js';
 import { escapeXml } from '../escape.js';
 
 const GREEN = '#2f7d32';

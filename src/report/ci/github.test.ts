@@ -1,5 +1,5 @@
 import { sampleReport } from '../../../test/support/report/sample-report.js';
-import type { RequirementResult } from '../conformance/requirements.js';
+import type { RequirementResult } from '../../conform/report/requirements.js';
 import type { Report } from '../report.js';
 import { annotateReports, renderGithubAnnotations, type SuiteFindings } from './github.js';
 

@@ -1,4 +1,4 @@
-import { describeExitCause } from '../../../checkers/protocol/exit-summary.js';
+import { describeExitCause } from '../../../checkers/more/protocol/exit-summary.js';
 import { ASKED_MEMBER, HTTP_STATUS, THROWN, TIMED_OUT, UNMATCHED, WHOLE_RESULT } from '../../history/event.js';
 import { describeLostReply, readLostReply } from '../../history/lost-replies.js';
 import { truncateText } from '../../support/format-text.js';

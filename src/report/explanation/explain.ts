@@ -1,7 +1,12 @@
 import type { Verdict, Violation } from '../../../checkers/core/verdict.js';
+import { selectLogSteps } from '../../features/clusters/report/log-steps.js';
+import { selectMemberSteps } from '../../features/clusters/report/member-steps.js';
+import { addTraffic, placeExchange } from '../../features/clusters/report/traffic/traffic-story.js';
+import type { CapturedTraffic } from '../../features/clusters/traffic/exchange.js';
+import { selectExceptionSteps } from '../../features/services/report/server-errors.js';
+import { selectTrialStory } from '../../features/services/report/trial-story.js';
 import type { History } from '../../history/history.js';
 import { nemesisLogOf } from '../../history/nemesis-log.js';
-import type { CapturedTraffic } from '../../history/traffic/exchange.js';
 import { getOrCreate } from '../../support/collections.js';
 import { truncateText } from '../../support/format-text.js';
 import { escapeTerminal } from '../escape.js';
@@ -11,16 +16,11 @@ import { firstViolationPerRule, type NumberedViolation, stepsInTimeOrder, witnes
 import { groupByCause } from './cause-groups.js';
 import { buildDiagramRows, type DiagramRow } from './diagram-rows.js';
 import { describeLines, numberLines } from './line-text.js';
-import { selectLogSteps } from './log-steps.js';
-import { selectMemberSteps } from './member-steps.js';
 import { findCarrier, kindNameAt, participantAt } from './messages.js';
 import { findNemesisFaults, type NemesisFault } from './nemesis-faults.js';
 import { findInput } from './required-events.js';
 import { type Story, selectStory } from './select-events.js';
-import { selectExceptionSteps } from './server-errors.js';
 import { type ExplanationStep, RELEVANCE, type ViolationExplanation } from './step.js';
-import { addTraffic, placeExchange } from './traffic/traffic-story.js';
-import { selectTrialStory } from './traffic/trial-story.js';
 
 /** How many causes of a run are explained in its report. `show` explains any violation. */
 const MAX_EXPLANATIONS = 3;

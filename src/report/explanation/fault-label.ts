@@ -1,4 +1,4 @@
-import { describeExitCause } from '../../../checkers/protocol/exit-summary.js';
+import { describeExitCause } from '../../../checkers/more/protocol/exit-summary.js';
 import { findFaultKind, isOperatorKind } from '../../history/fault-kinds.js';
 import { describeOperatorStep, readOperatorStep } from '../../history/operator-steps.js';
 import type { DescribableHistory } from '../describe-event.js';

@@ -1,9 +1,9 @@
-import { RECORDED_SCENARIO_CONTEXT } from '../../engine/run/open-scenario.js';
-import { runInSimulation } from '../../engine/run/simulate.js';
-import { parseScenario } from '../../engine/scenario/parse.js';
 import { computeConsumption } from '../../history/consumption.js';
 import { createHappensBefore } from '../../history/happens-before.js';
 import type { History } from '../../history/history.js';
+import { RECORDED_SCENARIO_CONTEXT } from '../../run/open-scenario.js';
+import { runInSimulation } from '../../run/simulate.js';
+import { parseScenario } from '../../scenario/parse.js';
 import { CAUSAL_FUTURE, CAUSAL_PAST, computeCausalCone } from './causal-cone.js';
 
 const scenario = JSON.stringify({

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { RECORDED_SCENARIO_CONTEXT } from '../../engine/run/open-scenario.js';
-import { runInSimulation } from '../../engine/run/simulate.js';
-import { parseScenario } from '../../engine/scenario/parse.js';
+import { RECORDED_SCENARIO_CONTEXT } from '../../run/open-scenario.js';
+import { runInSimulation } from '../../run/simulate.js';
+import { parseScenario } from '../../scenario/parse.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { totalMoneyOverTime } from './money-totals.js';
 

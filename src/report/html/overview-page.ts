@@ -1,10 +1,10 @@
 import { ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import { CHECKERS } from '../../../checkers/registry.js';
+import { SERVER_ERRORS_ID } from '../../features/services/report/comparison-section.js';
 import { truncateText } from '../../support/format-text.js';
 import { formatThousands } from '../../support/pluralize.js';
 import { escapeXml, escapeXmlData } from '../escape.js';
 import { OUTCOME_LABELS } from '../outcome.js';
-import { SERVER_ERRORS_ID } from './comparison-section.js';
 import { renderHtmlDocument } from './document.js';
 import type { OverviewRow } from './overview-entry.js';
 import type { Overview, OverviewFix, OverviewGroup } from './overview-groups.js';

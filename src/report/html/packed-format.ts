@@ -1,5 +1,5 @@
+import type { TrafficExchange } from '../../features/clusters/traffic/exchange.js';
 import type { Kind, Process } from '../../history/history.js';
-import type { TrafficExchange } from '../../history/traffic/exchange.js';
 
 /**
  * The timeline script reads a history as this metadata, numeric columns, and blocks of event bodies that it decodes on

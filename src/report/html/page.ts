@@ -1,18 +1,23 @@
 import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import { sortByOccurrence } from '../../../checkers/core/violation-order.js';
+import { packTraffic, TRAFFIC_SECTION } from '../../features/clusters/report/traffic-section.js';
+import type { CapturedTraffic } from '../../features/clusters/traffic/exchange.js';
+import {
+  renderComparisonSection,
+  renderServerErrorsSection,
+} from '../../features/services/report/comparison-section.js';
+import { explainServerErrors } from '../../features/services/report/server-errors.js';
+import { listDifferingColumns } from '../../features/services/report/trial-lines.js';
 import { createHappensBefore } from '../../history/happens-before.js';
 import type { History } from '../../history/history.js';
 import { listAllMembers } from '../../history/member-lists.js';
 import { rememberHistorySecrets } from '../../history/output-masking.js';
-import type { CapturedTraffic } from '../../history/traffic/exchange.js';
 import { traitsOf } from '../../history/traits.js';
 import { escapeXml } from '../escape.js';
 import { groupByCause } from '../explanation/cause-groups.js';
 import { explainViolation } from '../explanation/explain.js';
 import { kindNameAt } from '../explanation/messages.js';
-import { explainServerErrors } from '../explanation/server-errors.js';
 import { type ExplanationStep, RELEVANCE } from '../explanation/step.js';
-import { listDifferingColumns } from '../explanation/traffic/trial-lines.js';
 import type { NodeLog } from '../node-log.js';
 import { deriveReportOutcome, OUTCOME_LABELS } from '../outcome.js';
 import { caveatsOf, describeOrigin, type Report, reportTitle, rerunCommandOf } from '../report.js';
@@ -25,14 +30,12 @@ import {
   numberViolations,
   witnessRowsOf,
 } from '../violations.js';
-import { renderComparisonSection, renderServerErrorsSection } from './comparison-section.js';
 import { renderSequenceDiagram } from './diagram.js';
 import { renderHtmlDocument } from './document.js';
 import { KEY_HINTS, PANES_CSS } from './panes.js';
 import { type RunLandmark, renderRunChart } from './run-chart.js';
 import { describeOutcome, renderChecksSection, renderSummary, renderViolationSection, ruleNameOf } from './sections.js';
 import { renderTimelineSection } from './timeline-section.js';
-import { packTraffic, TRAFFIC_SECTION } from './traffic-section.js';
 
 /** How many events a report without violations shows, starting at the first client operation. */
 const FIRST_EVENTS_SHOWN = 30;

@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { growOnlySet } from '../../../checkers/set/checker.js';
+import { growOnlySet } from '../../../checkers/more/set/checker.js';
 import { sampleVerdict } from '../../../test/support/report/sample-report.js';
+import { readLog } from '../../features/logs/formats/formats.js';
 import type { EventLine } from '../../history/event.js';
 import type { History } from '../../history/history.js';
-import { readLog } from '../../history/import/formats.js';
 import { historyFromEvents } from '../../history/io/hand-written.js';
 import { renderRunChart } from './run-chart.js';
 

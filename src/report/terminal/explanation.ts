@@ -1,10 +1,10 @@
 import { findingIdOf } from '../../../checkers/core/finding-id.js';
+import { formatWaiverChoices } from '../../features/services/report/comparison-lines.js';
 import type { History } from '../../history/history.js';
 import { escapeTerminal } from '../escape.js';
 import type { Report } from '../report.js';
 import { firstViolationPerRule } from '../violations.js';
 import { formatCheckTable } from './check-table.js';
-import { formatWaiverChoices } from './comparison.js';
 import { formatEventList } from './event-list.js';
 import { formatExplanationSteps, hasCauseSteps } from './explanation-steps.js';
 import { PLAIN_LAYOUT, type TextLayout, wrapText } from './layout.js';

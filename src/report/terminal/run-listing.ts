@@ -1,13 +1,13 @@
+import { formatExchange, nameMachine } from '../../features/clusters/report/exchange-text.js';
+import { findRoutineExchanges } from '../../features/clusters/report/traffic/routine.js';
+import type { CapturedTraffic } from '../../features/clusters/traffic/exchange.js';
 import type { History } from '../../history/history.js';
-import type { CapturedTraffic } from '../../history/traffic/exchange.js';
 import { displayWidth, padToWidth, truncateToWidth } from '../../support/display-width.js';
 import { pluralize } from '../../support/pluralize.js';
 import { escapeTerminal } from '../escape.js';
-import { formatExchange, nameMachine } from '../exchange-text.js';
 import { labelEvent } from '../explanation/event-label.js';
 import { faultSpansOf } from '../explanation/faults.js';
 import { participantAt } from '../explanation/messages.js';
-import { findRoutineExchanges } from '../explanation/traffic/routine.js';
 import { formatTimestamp } from '../format.js';
 import { cleanLogLine, LOG_ROUNDING_NS, type NodeLog } from '../node-log.js';
 import type { EventFilter } from './event-list.js';

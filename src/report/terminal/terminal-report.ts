@@ -3,14 +3,19 @@ import { matchesExpectedVerdict, violatedRules } from '../../../checkers/core/ex
 import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import { endSentence } from '../../../checkers/core/findings.js';
 import type { Violation } from '../../../checkers/core/verdict.js';
+import { formatThroughput } from '../../features/bench/report/render.js';
+import { measurePacedThroughput } from '../../features/bench/report/throughput.js';
+import {
+  formatComparison,
+  formatServerErrors,
+  formatWaiverChoices,
+} from '../../features/services/report/comparison-lines.js';
 import { formatAccount } from '../../history/account-names.js';
 import type { History } from '../../history/history.js';
 import { traitsOf } from '../../history/traits.js';
 import { collapseRepeats, joinWithAnd } from '../../support/format-text.js';
 import { splitMessageLines } from '../../support/plain-text.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
-import { formatThroughput } from '../benchmark/render.js';
-import { measurePacedThroughput } from '../benchmark/throughput.js';
 import { formatShortProof } from '../certificate.js';
 import { escapeTerminal, quoteShellWord } from '../escape.js';
 import { isExplainedByTraffic } from '../explanation/step.js';
@@ -29,7 +34,6 @@ import {
 import { computeHistoryStatistics } from '../statistics.js';
 import { firstViolationPerRule } from '../violations.js';
 import { formatCheckTable, formatMissingEvidence } from './check-table.js';
-import { formatComparison, formatServerErrors, formatWaiverChoices } from './comparison.js';
 import { formatEventLine } from './event-line.js';
 import { formatExerciseLine } from './exercise-line.js';
 import { formatExplanationSteps, hasCauseSteps } from './explanation-steps.js';

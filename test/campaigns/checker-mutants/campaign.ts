@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { createSeedTally } from '../../../src/engine/explore/tally.js';
+import { createSeedTally } from '../../../src/features/search/explore/tally.js';
 import { sum } from '../../../src/support/numbers.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { FIXED_PARTS } from '../../../tools/ci/job-table.js';
@@ -16,7 +16,7 @@ const SURVIVED = 'a surviving mutant';
 /** Some mutants change no behavior, or only the speed of a search, so survivors are a problem only if there are many. */
 const MAX_SURVIVING_SHARE = 1 / 3;
 const MIN_SAMPLE = 30;
-const COSTLIEST_TESTS = 'test/contracts/checkers/variants.test.ts';
+const COSTLIEST_TESTS = 'test/contracts/checkers/variants.slow.test.ts';
 const PROPERTIES = Object.keys(PROPERTY_FOLDERS);
 
 /** A run is one mutant, and it passes if a test fails. The first seed chooses the sample, which more seeds extend. */

@@ -1,7 +1,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { planRanges } from '../../../src/app/distributed/seeds/range-plan.js';
-import { createSeedTally, type SeedTally } from '../../../src/engine/explore/tally.js';
+import { createSeedTally, type SeedTally } from '../../../src/features/search/explore/tally.js';
+import { planRanges } from '../../../src/features/workers/seeds/range-plan.js';
 import { startCliProcess } from '../../support/cli/cli-process.js';
 import type { Campaign } from '../campaign.js';
 import { inTempDir } from '../temp-dir.js';

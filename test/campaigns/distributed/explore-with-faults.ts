@@ -1,7 +1,7 @@
-import { createCondition } from '../../../src/app/distributed/queue/condition.js';
-import { namesOfJob, TASK_CONSUMER } from '../../../src/app/distributed/queue/names.js';
-import { countRanges, type RangePlan } from '../../../src/app/distributed/seeds/range-plan.js';
-import { integerIn, keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
+import { createCondition } from '../../../src/features/workers/queue/condition.js';
+import { namesOfJob, TASK_CONSUMER } from '../../../src/features/workers/queue/names.js';
+import { countRanges, type RangePlan } from '../../../src/features/workers/seeds/range-plan.js';
+import { integerIn, keyedRandom, randomSequence } from '../../../src/hosts/node-api/random.js';
 import { type JetStreamServers, startJetStream } from '../../support/nats/jetstream.js';
 import { type CommandEnding, createFleet, type Fleet } from './fleet.js';
 import { watchQueue } from './watch-queue.js';

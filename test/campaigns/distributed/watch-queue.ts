@@ -1,4 +1,4 @@
-import { jobIdOfStream, TASK_CONSUMER } from '../../../src/app/distributed/queue/names.js';
+import { jobIdOfStream, TASK_CONSUMER } from '../../../src/features/workers/queue/names.js';
 import type { JetStreamServers } from '../../support/nats/jetstream.js';
 
 export interface QueueActivity {

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { openScenario } from '../../../src/engine/run/open-scenario.js';
-import { withNodeCommand, withSeed } from '../../../src/engine/scenario/overrides.js';
-import type { Scenario } from '../../../src/engine/scenario/scenario.js';
+import { openScenario } from '../../../src/run/open-scenario.js';
+import { withNodeCommand, withSeed } from '../../../src/scenario/overrides.js';
+import type { Scenario } from '../../../src/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 
 /**

@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Command } from 'commander';
-import type { RunResult } from '../../../src/engine/run/result.js';
-import { runScenario } from '../../../src/engine/run/run.js';
+import type { RunResult } from '../../../src/run/result.js';
+import { runScenario } from '../../../src/run/run.js';
 import { parseIntegerOption } from '../integer-option.js';
 import { EVIDENCE_LEVELS, type EvidenceLevel } from './levels.js';
 

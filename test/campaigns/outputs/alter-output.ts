@@ -1,4 +1,4 @@
-import { integerIn, keyedRandom } from '../../../src/runtime/node-api/random.js';
+import { integerIn, keyedRandom } from '../../../src/hosts/node-api/random.js';
 
 /**
  * Moves money between two numbers of a printed snapshot, keeping the total. Usually it moves a channel's whole content to

@@ -1,4 +1,4 @@
-import { integerIn, keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
+import { integerIn, keyedRandom, randomSequence } from '../../../src/hosts/node-api/random.js';
 
 /** One step of a run on three accounts of the first cluster, in which only n3 fails. Accounts count from 0. */
 export type ReplicaStep =

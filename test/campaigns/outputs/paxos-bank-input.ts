@@ -1,4 +1,4 @@
-import { integerIn, keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
+import { integerIn, keyedRandom, randomSequence } from '../../../src/hosts/node-api/random.js';
 
 const ACCOUNTS = [1, 2, 3, 3001, 3002, 6001];
 

@@ -1,4 +1,4 @@
-import { integerIn, keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
+import { integerIn, keyedRandom, randomSequence } from '../../../src/hosts/node-api/random.js';
 
 /**
  * Generates a snapshot-bank script for two or three nodes, small enough to try every delivery order that ReceiveAll allows.

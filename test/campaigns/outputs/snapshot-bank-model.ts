@@ -1,4 +1,4 @@
-import type { SnapshotCommand } from '../../../src/banks/snapshot-bank/assignment/script.js';
+import type { SnapshotCommand } from '../../../src/features/courses/banks/snapshot-bank/script.js';
 
 /** A global state. It is small enough to use its JSON as a key. */
 interface State {

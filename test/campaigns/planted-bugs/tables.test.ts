@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
-import { openScenario } from '../../../src/engine/run/open-scenario.js';
+import { openScenario } from '../../../src/run/open-scenario.js';
 import { readPlantedBugCases } from './tables.js';
 
 // CI skips the campaign itself, so check here that its tables are not outdated.

@@ -1,4 +1,4 @@
-import { integerIn, keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
+import { integerIn, keyedRandom, randomSequence } from '../../../src/hosts/node-api/random.js';
 
 /** What one node shows for an account. The balance is undefined if the node is down and does not respond. */
 export interface ShownBalance {

@@ -1,5 +1,5 @@
 import { ISOLATION_LEVELS, type IsolationLevel } from '../../../checkers/serializability/levels.js';
-import type { SeedTally } from '../../../src/engine/explore/tally.js';
+import type { SeedTally } from '../../../src/features/search/explore/tally.js';
 import type { Transactions } from '../../../src/history/transactions/model.js';
 import { generateTransactions } from '../../generators/transactions/columns.js';
 import { DATABASE_PROFILES, type DatabaseProfileName } from '../../generators/transactions/databases/profiles.js';

@@ -3,10 +3,10 @@ import { checkKnownOrder } from '../../../checkers/serializability/known-order/c
 import type { IsolationLevel } from '../../../checkers/serializability/levels.js';
 import type { IsolationResult } from '../../../checkers/serializability/result.js';
 import { checkUnknownOrder } from '../../../checkers/serializability/unknown-order/check.js';
+import { findCertificateFlaw } from '../../../src/features/logs/verify/verify.js';
 import type { Transactions } from '../../../src/history/transactions/model.js';
 import { inferSoleWriters } from '../../../src/history/transactions/sole-writers.js';
-import { keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
-import { findCertificateFlaw } from '../../../src/verify/verify.js';
+import { keyedRandom, randomSequence } from '../../../src/hosts/node-api/random.js';
 import { isValidByBruteForce } from './certificate-oracle.js';
 import { BRUTE_FORCE_MAX_TRANSACTIONS } from './restrict-log.js';
 import { tamperWithCertificate } from './tamper-certificate.js';

@@ -1,5 +1,5 @@
 import { ANOMALY_DESCRIPTIONS } from '../../../checkers/serializability/anomalies.js';
-import type { SeedTally } from '../../../src/engine/explore/tally.js';
+import type { SeedTally } from '../../../src/features/search/explore/tally.js';
 import type { CampaignAnalysis } from '../campaign.js';
 import { ANOMALY_COUNT_PREFIX } from './tally.js';
 import { TAMPER_METHODS } from './tamper-certificate.js';

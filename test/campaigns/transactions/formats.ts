@@ -1,6 +1,6 @@
 import { ISOLATION_LEVELS, type IsolationLevel } from '../../../checkers/serializability/levels.js';
-import type { SeedTally } from '../../../src/engine/explore/tally.js';
-import { LOG_FORMATS } from '../../../src/history/import/formats.js';
+import { LOG_FORMATS } from '../../../src/features/logs/formats/formats.js';
+import type { SeedTally } from '../../../src/features/search/explore/tally.js';
 import { memorySink } from '../../../src/history/io/recorder/sinks.js';
 import { transactionsOf } from '../../../src/history/transactions/from-history.js';
 import type { Transactions } from '../../../src/history/transactions/model.js';

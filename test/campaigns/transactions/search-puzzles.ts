@@ -1,8 +1,8 @@
 import type { IsolationLevel } from '../../../checkers/serializability/levels.js';
-import type { SeedTally } from '../../../src/engine/explore/tally.js';
+import type { SeedTally } from '../../../src/features/search/explore/tally.js';
 import { createTransactionsBuilder } from '../../../src/history/transactions/builder.js';
 import { type Transactions, TX_OUTCOME } from '../../../src/history/transactions/model.js';
-import { integerIn, keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
+import { integerIn, keyedRandom, randomSequence } from '../../../src/hosts/node-api/random.js';
 import { type CampaignProblem, checkAndVerify } from './check-and-verify.js';
 import { tallySeedChecks } from './tally.js';
 

@@ -1,4 +1,4 @@
-import type { SeedTally } from '../../../src/engine/explore/tally.js';
+import type { SeedTally } from '../../../src/features/search/explore/tally.js';
 import { generateTransactions } from '../../generators/transactions/columns.js';
 import {
   DATABASE_PROFILES,

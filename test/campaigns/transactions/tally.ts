@@ -1,4 +1,4 @@
-import { createSeedTally, type SeedTally } from '../../../src/engine/explore/tally.js';
+import { createSeedTally, type SeedTally } from '../../../src/features/search/explore/tally.js';
 import type { CampaignProblem, VerifiedCheck } from './check-and-verify.js';
 
 /** The results of one seed of a case. */

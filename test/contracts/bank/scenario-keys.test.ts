@@ -1,12 +1,12 @@
 import type { BankConfig } from '../../../src/banks/bank/config.js';
 import { bank } from '../../../src/banks/bank/system.js';
-import { shrink } from '../../../src/engine/explore/shrink/shrink.js';
-import { SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
-import { runInSimulation } from '../../../src/engine/run/simulate.js';
-import { parseScenario } from '../../../src/engine/scenario/parse.js';
-import type { Message } from '../../../src/runtime/node-api/message.js';
-import type { NodeProgram } from '../../../src/runtime/node-api/program.js';
-import type { System } from '../../../src/systems/api/system.js';
+import type { System } from '../../../src/banks/system/system.js';
+import { shrink } from '../../../src/features/search/shrink/shrink.js';
+import type { Message } from '../../../src/hosts/node-api/message.js';
+import type { NodeProgram } from '../../../src/hosts/node-api/program.js';
+import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
+import { runInSimulation } from '../../../src/run/simulate.js';
+import { parseScenario } from '../../../src/scenario/parse.js';
 import { expectCheckAgrees } from '../../support/run/check-agreement.js';
 
 /** Acknowledges every transfer and moves no money. */

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { serializeTraffic, TRAFFIC_FILE } from '../../../src/history/traffic/traffic-file.js';
+import { serializeTraffic, TRAFFIC_FILE } from '../../../src/features/clusters/traffic/traffic-file.js';
 import { resetSecrets } from '../../../src/support/redact.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { checkModelTrial } from '../../support/history/trial-histories.js';

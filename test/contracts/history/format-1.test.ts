@@ -2,13 +2,13 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { countAsPassIfHeld } from '../../../checkers/core/exercise/hazards.js';
 import { runCheckers } from '../../../checkers/core/run-checkers.js';
+import { findCertificateFlaw } from '../../../src/features/logs/verify/verify.js';
 import type { Certificate } from '../../../src/history/certificate.js';
 import type { History } from '../../../src/history/history.js';
 import { parseCertificate } from '../../../src/history/io/certificate-file.js';
 import { readHistoryFile } from '../../../src/history/io/read.js';
 import { transactionsOf } from '../../../src/history/transactions/from-history.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import { findCertificateFlaw } from '../../../src/verify/verify.js';
 
 /**
  * Files that users saved with an old release must still open and get the same verdicts. This folder holds histories and

@@ -68,7 +68,7 @@ test('an adapter may be TypeScript, with a top-level await', async () => {
     'cluster.json',
     JSON.stringify({ adapter, cluster: { members: [], groups: {}, password: 'secret' } }),
   );
-  const child = spawn(process.execPath, [compiledEntry('src/runtime/members/adapter/adapter-main.ts'), 'cluster'], {
+  const child = spawn(process.execPath, [compiledEntry('src/features/clusters/adapter/adapter-main.ts'), 'cluster'], {
     env: { ...process.env, TOUCHSTONE_CLUSTER: settings },
   });
   child.stdin.write('{"id": 1, "hook": "load"}\n');

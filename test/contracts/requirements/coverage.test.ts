@@ -1,14 +1,14 @@
 /** Holds a specification, its scenarios and its planted bugs together. Each bank's `requirements.test.ts` runs the bugs. */
 
 import { CHECKERS } from '../../../checkers/registry.js';
-import { planRequirements } from '../../../src/app/conform/plan-requirements.js';
-import { openConformanceScenarios } from '../../../src/app/conform/select-scenarios.js';
-import { BANK_SYSTEMS } from '../../../src/engine/catalog/registry.js';
-import { listStepOperations } from '../../../src/engine/run/expectations.js';
-import { isPeer, type Scenario } from '../../../src/engine/scenario/scenario.js';
-import { scenarioNameOf } from '../../../src/report/conformance/conformance-run.js';
-import { findOwnerOfRule } from '../../../src/report/conformance/requirements.js';
-import { requirementsOf } from '../../../src/systems/requirements.js';
+import { BANK_SYSTEMS } from '../../../src/banks/registry.js';
+import { requirementsOf } from '../../../src/banks/system/requirements.js';
+import { planRequirements } from '../../../src/conform/plan-requirements.js';
+import { scenarioNameOf } from '../../../src/conform/report/conformance-run.js';
+import { findOwnerOfRule } from '../../../src/conform/report/requirements.js';
+import { openConformanceScenarios } from '../../../src/conform/select-scenarios.js';
+import { listStepOperations } from '../../../src/run/expectations.js';
+import { isPeer, type Scenario } from '../../../src/scenario/scenario.js';
 import { readSystemReadme } from '../../support/systems/readme-contract.js';
 import type { RequirementBugs } from '../../support/systems/requirement-bugs.js';
 import { BANK_REQUIREMENT_BUGS } from '../bank/requirement-bugs.js';

@@ -1,4 +1,4 @@
-import { BANK_SYSTEMS } from '../../../src/engine/catalog/registry.js';
+import { BANK_SYSTEMS } from '../../../src/banks/registry.js';
 import { listExampleMutantNames } from '../../campaigns/example-mutants.js';
 import { ACCEPTED_SURVIVORS } from '../../campaigns/example-survivors.js';
 

@@ -3,8 +3,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { openConformanceScenarios } from '../../../src/app/conform/select-scenarios.js';
 import { resolveSystemArgument } from '../../../src/app/system-argument.js';
+import { openConformanceScenarios } from '../../../src/conform/select-scenarios.js';
 import { runCli } from '../../support/cli/run-cli.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'touchstone-inheritance-'));

@@ -1,9 +1,9 @@
 /** The steps that send what no operation would: `raw` and `probe`, and the expectations on their replies. */
 
-import { SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
-import { checkInSimulation } from '../../../src/engine/run/simulate.js';
-import { withMutant } from '../../../src/engine/scenario/overrides.js';
-import { parseScenario } from '../../../src/engine/scenario/parse.js';
+import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
+import { checkInSimulation } from '../../../src/run/simulate.js';
+import { withMutant } from '../../../src/scenario/overrides.js';
+import { parseScenario } from '../../../src/scenario/parse.js';
 
 const PAYMENT = { at: 'n1', transfer: { to: 'n2', amount: 1 } };
 

@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
 import { OBLIGATION_KINDS } from '../../../checkers/core/obligations/obligation.js';
+import { SYSTEMS } from '../../../src/banks/registry.js';
 import { createFullProgram } from '../../../src/cli/program.js';
-import { SYSTEMS } from '../../../src/engine/catalog/registry.js';
-import { CHECKER_REGISTRY } from '../../../src/engine/run/open-system.js';
-import { editorSchema } from '../../../src/engine/scenario/schema/scenario.js';
-import { systemEditorSchema } from '../../../src/engine/scenario/system-file/schema.js';
-import { FAULTS } from '../../../src/runtime/faults/registry.js';
+import { FAULTS } from '../../../src/run/faults/registry.js';
+import { CHECKER_REGISTRY } from '../../../src/run/open-system.js';
+import { editorSchema } from '../../../src/scenario/schema/scenario.js';
+import { systemEditorSchema } from '../../../src/scenario/system-file/schema.js';
 import { DECLARATIONS, under } from './declarations.js';
 
 /** The keys under these belong to one built-in system. */

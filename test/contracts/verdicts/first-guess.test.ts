@@ -8,7 +8,7 @@ const folder = mkdtempSync(join(tmpdir(), 'first-guess-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 test('a scenario guessed from the README runs, and the report names what a bank cannot show', async () => {
-  const file = join(PACKAGE_ROOT, 'src/engine/scenario/testdata/first-guess.yaml');
+  const file = join(PACKAGE_ROOT, 'src/scenario/testdata/first-guess.yaml');
   const { out } = await runCli(['run', file, '--sim', '--out', folder]);
   expect(out).toMatch(/^UNKNOWN.*first-guess\.yaml:12.*1 of 1 fault hit/s);
   expect(out).toMatch(/unknown +mutual-exclusion/);

@@ -3,13 +3,13 @@ import { concludeObligations, RUN_COMPLETES } from '../../../checkers/core/oblig
 import { decideRuns, mergeRuns } from '../../../checkers/core/obligations/many-runs.js';
 import { type Obligation, obligate } from '../../../checkers/core/obligations/obligation.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
-import { createSeedMerger } from '../../../src/app/conform/seed-merger.js';
 import { exitCodeOf, outcomeOfExitCode, worstExitCode } from '../../../src/app/exit-code.js';
-import { weighSchedule, withoutUntestedHits } from '../../../src/engine/explore/kept/weigh-schedule.js';
-import { evaluateExploration } from '../../../src/engine/explore/search-obligations.js';
-import { createSeedTally, mergeTally, tallyRun } from '../../../src/engine/explore/tally.js';
-import type { RunResult } from '../../../src/engine/run/result.js';
+import { createSeedMerger } from '../../../src/conform/seed-merger.js';
+import { evaluateExploration } from '../../../src/features/search/explore/search-obligations.js';
+import { createSeedTally, mergeTally, tallyRun } from '../../../src/features/search/explore/tally.js';
+import { weighSchedule, withoutUntestedHits } from '../../../src/features/search/kept/weigh-schedule.js';
 import type { Report } from '../../../src/report/report.js';
+import type { RunResult } from '../../../src/run/result.js';
 
 const RULE = obligate('named-check', 'the rule holds', 'system');
 const OTHERS = [obligate('effect', 'a reset succeeds', 'workload'), obligate('serving', 'n1 answers', 'nodes')];

@@ -1,4 +1,4 @@
-import { integerIn, keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
+import { integerIn, keyedRandom, randomSequence } from '../../../src/hosts/node-api/random.js';
 import type { ObjectRequest, PlainObject } from './plain-objects.js';
 
 /** One line of a Jepsen log. */

@@ -2,8 +2,8 @@ import {
   createRegisterModel,
   type RegisterOp,
   type RegisterValue,
-} from '../../../checkers/linearizability/registers/model.js';
-import type { TimedOp } from '../../../checkers/linearizability/search.js';
+} from '../../../checkers/more/linearizability/registers/model.js';
+import type { TimedOp } from '../../../checkers/more/linearizability/search.js';
 
 export const REGISTER_KINDS = ['register', 'lock', 'text'] as const;
 export type RegisterKind = (typeof REGISTER_KINDS)[number];

@@ -1,4 +1,4 @@
-import { keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
+import { keyedRandom, randomSequence } from '../../../src/hosts/node-api/random.js';
 import type { SimulatedDatabase } from './databases/database.js';
 import { DATABASE_PROFILES, type DatabaseProfile, type DatabaseProfileName } from './databases/profiles.js';
 import type { DataModel, GeneratedEvent, GeneratedEventSink } from './log.js';

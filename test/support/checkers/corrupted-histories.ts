@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { runChecker } from '../../../checkers/core/run-checker.js';
 import { CHECKER_ALIASES, CHECKERS } from '../../../checkers/registry.js';
 import { parseHistory } from '../../../src/history/io/read.js';
-import { integerIn, keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
-import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { integerIn, keyedRandom, randomSequence } from '../../../src/hosts/node-api/random.js';
+import { testdataOf } from './checker-folder.js';
 
 /** Values to put in place of a body field. `undefined` removes the field. */
 const JUNK = [undefined, null, 0, -1, 1.5, 1e300, 2 ** 53 - 1, 'x', '', '__proto__', [], {}, true, [[[]]]];
@@ -15,7 +15,7 @@ let histories: string[][] | undefined;
 function readTestHistories(): string[][] {
   return Object.keys(CHECKERS).flatMap((checker) => {
     if (CHECKER_ALIASES.has(checker)) return [];
-    const folder = join(PACKAGE_ROOT, 'checkers', checker, 'testdata');
+    const folder = testdataOf(checker);
     return readdirSync(folder)
       .filter((file) => file.endsWith('.jsonl'))
       .sort()

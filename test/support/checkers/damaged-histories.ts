@@ -1,13 +1,13 @@
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { runCheckers } from '../../../checkers/core/run-checkers.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
-import { SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
-import { checkInSimulation } from '../../../src/engine/run/simulate.js';
-import { parseScenario } from '../../../src/engine/scenario/parse.js';
-import { type EditableEvent, editableEventsOf } from '../../../src/engine/selftest/editable-event.js';
-import { createHistoryEditor, type HistoryEditor } from '../../../src/engine/selftest/history-editor.js';
+import { type EditableEvent, editableEventsOf } from '../../../src/features/selftest/editable-event.js';
+import { createHistoryEditor, type HistoryEditor } from '../../../src/features/selftest/history-editor.js';
 import type { History } from '../../../src/history/history.js';
 import { parseHistory } from '../../../src/history/io/read.js';
+import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
+import { checkInSimulation } from '../../../src/run/simulate.js';
+import { parseScenario } from '../../../src/scenario/parse.js';
 
 /** One way in which a correct node may report badly. */
 export interface Damage {

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import type { Findings } from '../../../checkers/core/checker.js';
 import { CHECKERS } from '../../../checkers/registry.js';
 import { parseHistory } from '../../../src/history/io/read.js';
-import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { testdataOf } from './checker-folder.js';
 
 /** Runs a checker on one of its test histories, named like `read-your-writes/fail-stale-read`. */
 export function findingsForTestHistory(name: string): Findings {
   const [checker, file] = name.split('/') as [string, string];
-  const path = join(PACKAGE_ROOT, 'checkers', checker, 'testdata', `${file}.jsonl`);
+  const path = join(testdataOf(checker), `${file}.jsonl`);
   const history = parseHistory(readFileSync(path), name);
   const configured = history.header.checks.find((request) => request.name === checker);
   return CHECKERS[checker]!.check(history, configured?.options ?? {});

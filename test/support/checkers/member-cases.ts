@@ -3,8 +3,8 @@ import type { Checker } from '../../../checkers/core/checker.js';
 import { hasHeld } from '../../../checkers/core/exercise/hazards.js';
 import { runChecker } from '../../../checkers/core/run-checker.js';
 import type { Header, SystemSpec } from '../../../src/history/header.js';
-import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { expectGolden } from '../golden.js';
+import { testdataOf } from './checker-folder.js';
 import { formatWholeVerdict } from './format-verdict.js';
 import { type MemberReport, memberHistoryOf } from './member-histories.js';
 
@@ -34,6 +34,6 @@ export function testMemberCases(checker: Checker, name: string, cases: readonly 
   }
   test('the messages and witnesses match the golden file', () => {
     const actual = cases.map((one) => `${one[0]}\n${formatWholeVerdict(check(one))}`).join('\n');
-    expectGolden(join(PACKAGE_ROOT, 'checkers', checker.name, 'testdata', `${name}.golden.txt`), actual);
+    expectGolden(join(testdataOf(checker.name), `${name}.golden.txt`), actual);
   });
 }

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { integerIn, keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
+import { integerIn, keyedRandom, randomSequence } from '../../../src/hosts/node-api/random.js';
 import { createTestDisk } from './test-disk.js';
 
 /**

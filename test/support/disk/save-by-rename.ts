@@ -1,4 +1,4 @@
-import { integerIn, keyedRandom } from '../../../src/runtime/node-api/random.js';
+import { integerIn, keyedRandom } from '../../../src/hosts/node-api/random.js';
 import { createTestDisk } from './test-disk.js';
 
 /** Ways to save state through a temporary file. The first is correct, and each of the others omits a sync. */

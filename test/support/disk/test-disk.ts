@@ -1,6 +1,6 @@
-import { createSimulatedDisk, type DiskOptions } from '../../../src/runtime/hosts/sim/disk.js';
-import type { FileSystem } from '../../../src/runtime/hosts/sim/disk-mount.js';
-import { createEventQueue } from '../../../src/runtime/hosts/sim/event-queue.js';
+import { createSimulatedDisk, type DiskOptions } from '../../../src/hosts/sim/disk.js';
+import type { FileSystem } from '../../../src/hosts/sim/disk-mount.js';
+import { createEventQueue } from '../../../src/hosts/sim/event-queue.js';
 
 /** A simulated disk with its own event queue, for tests that call the file system directly. */
 export function createTestDisk(seed: number, options: DiskOptions = {}) {

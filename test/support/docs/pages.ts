@@ -11,10 +11,10 @@ export const TUTORIAL = 'docs/tutorial.md';
 
 /** The `sh external` blocks of these pages need a set-up of their own. external-commands.test.ts runs those of the others. */
 export const PAGES_WITH_OWN_TESTS = {
-  'README.md': 'test/contracts/core/service.test.ts',
-  'docs/distributed.md': 'test/contracts/docs/distributed-page.test.ts',
-  'docs/real-bugs.md': 'test/contracts/docs/real-bugs-page.test.ts',
-  'docs/services.md': 'test/contracts/docs/services-page.test.ts',
+  'README.md': 'test/features/services/service.slow.test.ts',
+  'docs/distributed.md': 'test/features/workers/distributed-page.slow.test.ts',
+  'docs/real-bugs.md': 'test/product/docs/real-bugs-page.slow.test.ts',
+  'docs/services.md': 'test/features/services/services-page.slow.test.ts',
   'docs/setup.md': 'test/support/installed-package.ts',
 };
 

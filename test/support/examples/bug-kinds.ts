@@ -9,9 +9,9 @@ import {
   locateKindFile,
   parseKindResult,
 } from '../../../bench/comparing/kinds/catalog.js';
-import { openSystemFile } from '../../../src/engine/run/open-system.js';
-import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
-import { findMissingServer } from '../../../src/runtime/members/requirements.js';
+import { findMissingServer } from '../../../src/features/clusters/members/requirements.js';
+import { discardPooledProcesses } from '../../../src/features/simulators/lockstep/pool.js';
+import { openSystemFile } from '../../../src/run/open-system.js';
 import { runCli } from '../cli/run-cli.js';
 import { testUnlessMissing } from '../external-programs.js';
 import { probeNativeLink } from '../native-link.js';

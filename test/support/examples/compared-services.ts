@@ -1,16 +1,16 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { openSystemFile } from '../../../src/engine/run/open-system.js';
-import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
-import { findMissingServer } from '../../../src/runtime/members/requirements.js';
+import { findMissingServer } from '../../../src/features/clusters/members/requirements.js';
+import { discardPooledProcesses } from '../../../src/features/simulators/lockstep/pool.js';
+import { openSystemFile } from '../../../src/run/open-system.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../cli/run-cli.js';
 import { testUnlessMissing } from '../external-programs.js';
 import { probeNativeLink } from '../native-link.js';
 
 /** Small services whose `config` selects a bug or a correct habit. */
-const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata');
+const TESTDATA = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata');
 export const WALLET = join(TESTDATA, 'compare/wallet/system.yaml');
 export const MEMORY_WALLET = join(TESTDATA, 'compare/wallet/memory.yaml');
 export const BIKES = join(TESTDATA, 'compare/bikes/system.yaml');

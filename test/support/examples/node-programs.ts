@@ -2,11 +2,11 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { openScenario } from '../../../src/engine/run/open-scenario.js';
-import type { RunResult } from '../../../src/engine/run/result.js';
-import { runInSimulation } from '../../../src/engine/run/simulate.js';
-import { withNodeCommand } from '../../../src/engine/scenario/overrides.js';
-import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
+import { discardPooledProcesses } from '../../../src/features/simulators/lockstep/pool.js';
+import { openScenario } from '../../../src/run/open-scenario.js';
+import type { RunResult } from '../../../src/run/result.js';
+import { runInSimulation } from '../../../src/run/simulate.js';
+import { withNodeCommand } from '../../../src/scenario/overrides.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 
 /** The module `kit.cjs`, with the parts of a node that most tests do not care about. */

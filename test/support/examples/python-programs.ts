@@ -1,11 +1,11 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { openScenario } from '../../../src/engine/run/open-scenario.js';
-import type { RunResult } from '../../../src/engine/run/result.js';
-import { runInSimulation } from '../../../src/engine/run/simulate.js';
-import { withNodeCommand } from '../../../src/engine/scenario/overrides.js';
-import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
+import { discardPooledProcesses } from '../../../src/features/simulators/lockstep/pool.js';
+import { openScenario } from '../../../src/run/open-scenario.js';
+import type { RunResult } from '../../../src/run/result.js';
+import { runInSimulation } from '../../../src/run/simulate.js';
+import { withNodeCommand } from '../../../src/scenario/overrides.js';
 import { PYTHON } from './languages.js';
 
 /** The interpreter under test. CI sets the variable to try older versions. */

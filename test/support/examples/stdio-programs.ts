@@ -2,12 +2,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { openScenario } from '../../../src/engine/run/open-scenario.js';
-import type { RunResult } from '../../../src/engine/run/result.js';
-import { runScenario } from '../../../src/engine/run/run.js';
-import { runInSimulation } from '../../../src/engine/run/simulate.js';
-import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
-import type { Transport } from '../../../src/runtime/node-api/transport.js';
+import { discardPooledProcesses } from '../../../src/features/simulators/lockstep/pool.js';
+import type { Transport } from '../../../src/hosts/node-api/transport.js';
+import { openScenario } from '../../../src/run/open-scenario.js';
+import type { RunResult } from '../../../src/run/result.js';
+import { runScenario } from '../../../src/run/run.js';
+import { runInSimulation } from '../../../src/run/simulate.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { LINKED_PYTHON } from './python-programs.js';
 

@@ -1,8 +1,8 @@
-import { createWireWatch } from '../../../src/engine/run/members/wire-watch.js';
-import type { WireMessage } from '../../../src/history/traffic/conversation.js';
-import type { TrafficExchange } from '../../../src/history/traffic/exchange.js';
-import type { PlannedFault } from '../../../src/runtime/faults/fault.js';
-import { type DurationDistribution, sampleDuration } from '../../../src/runtime/node-api/duration.js';
+import { createWireWatch } from '../../../src/features/clusters/supervision/wire-watch.js';
+import type { WireMessage } from '../../../src/features/clusters/traffic/conversation.js';
+import type { TrafficExchange } from '../../../src/features/clusters/traffic/exchange.js';
+import { type DurationDistribution, sampleDuration } from '../../../src/hosts/node-api/duration.js';
+import type { PlannedFault } from '../../../src/run/faults/fault.js';
 
 /**
  * The network of a fake service, in virtual time. Each message takes a millisecond, and is first shown to the trials. A fault that

@@ -1,32 +1,39 @@
 import { join } from 'node:path';
-import { compare } from '../../../checkers/compare/checker.js';
-import { findComparisonFinding } from '../../../checkers/compare/findings/explain-finding.js';
 import { concludeRun } from '../../../checkers/core/obligations/conclude.js';
 import { isNote } from '../../../checkers/core/obligations/obligation.js';
 import { runChecker } from '../../../checkers/core/run-checker.js';
-import { createScenarioDriver } from '../../../src/engine/run/drivers/scenario-driver.js';
-import { createRunHeader } from '../../../src/engine/run/header.js';
-import { createFirstAnswerWatch, type FirstAnswerWatch } from '../../../src/engine/run/members/first-answer.js';
-import { SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
-import { openSystemFile } from '../../../src/engine/run/open-system.js';
-import type { RunResult } from '../../../src/engine/run/result.js';
-import { parseScenario } from '../../../src/engine/scenario/parse.js';
-import type { Scenario } from '../../../src/engine/scenario/scenario.js';
-import type { ComparisonPreview } from '../../../src/engine/service/perform/rounds/preview.js';
-import { runTrials } from '../../../src/engine/service/perform/rounds/run-trials.js';
-import { shareMembers } from '../../../src/engine/service/perform/sessions/shared-members.js';
-import { type EventRange, type TimedEvent, writeExcerpt } from '../../../src/engine/service/perform/trial/excerpt.js';
-import { startTask, type TrialTask } from '../../../src/engine/service/perform/trial/task.js';
-import type { TrialPorts } from '../../../src/engine/service/perform/trial/trial-ports.js';
-import { markBeforePreparation } from '../../../src/engine/service/perform/trial/unserved-requests.js';
+import {
+  createFirstAnswerWatch,
+  type FirstAnswerWatch,
+} from '../../../src/features/clusters/supervision/first-answer.js';
+import { compare } from '../../../src/features/services/compare/checker.js';
+import { findComparisonFinding } from '../../../src/features/services/compare/findings/explain-finding.js';
+import type { CompareSettings } from '../../../src/features/services/model/trials.js';
+import type { ComparisonPreview } from '../../../src/features/services/perform/rounds/preview.js';
+import { runTrials } from '../../../src/features/services/perform/rounds/run-trials.js';
+import { shareMembers } from '../../../src/features/services/perform/sessions/shared-members.js';
+import {
+  type EventRange,
+  type TimedEvent,
+  writeExcerpt,
+} from '../../../src/features/services/perform/trial/excerpt.js';
+import { startTask, type TrialTask } from '../../../src/features/services/perform/trial/task.js';
+import type { TrialPorts } from '../../../src/features/services/perform/trial/trial-ports.js';
+import { markBeforePreparation } from '../../../src/features/services/perform/trial/unserved-requests.js';
 import type { EventLine } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
 import { historyFromEvents } from '../../../src/history/io/hand-written.js';
 import { parseHistory } from '../../../src/history/io/read.js';
-import type { CompareSettings } from '../../../src/history/trials.js';
-import type { ClientSession, OperationCompletion } from '../../../src/runtime/clients/session.js';
-import type { PlannedFault } from '../../../src/runtime/faults/fault.js';
-import { createEventQueue } from '../../../src/runtime/hosts/sim/event-queue.js';
+import { createEventQueue } from '../../../src/hosts/sim/event-queue.js';
+import type { ClientSession, OperationCompletion } from '../../../src/run/clients/session.js';
+import { createScenarioDriver } from '../../../src/run/drivers/scenario-driver.js';
+import type { PlannedFault } from '../../../src/run/faults/fault.js';
+import { createRunHeader } from '../../../src/run/header.js';
+import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
+import { openSystemFile } from '../../../src/run/open-system.js';
+import type { RunResult } from '../../../src/run/result.js';
+import { parseScenario } from '../../../src/scenario/parse.js';
+import type { Scenario } from '../../../src/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { createFakeMachines, MEMBER } from './machines.js';
 import type { FakeClock } from './network.js';

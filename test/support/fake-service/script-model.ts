@@ -1,14 +1,14 @@
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createPilotScenario } from '../../../src/engine/explore/generate/setups.js';
-import { openSystemFile } from '../../../src/engine/run/open-system.js';
-import type { OperationScript } from '../../../src/engine/service/observe/operation-scripts.js';
-import type { TracedRequest } from '../../../src/engine/service/observe/request-effects.js';
-import type { ScriptInputs } from '../../../src/engine/service/observe/script-inputs.js';
-import type { ServiceModel } from '../../../src/engine/service/observe/service-model.js';
-import type { TrafficExchange } from '../../../src/history/traffic/exchange.js';
-import { parseDuration } from '../../../src/runtime/node-api/duration.js';
+import type { TrafficExchange } from '../../../src/features/clusters/traffic/exchange.js';
+import { createPilotScenario } from '../../../src/features/search/generate/setups.js';
+import type { OperationScript } from '../../../src/features/services/observe/operation-scripts.js';
+import type { TracedRequest } from '../../../src/features/services/observe/request-effects.js';
+import type { ScriptInputs } from '../../../src/features/services/observe/script-inputs.js';
+import type { ServiceModel } from '../../../src/features/services/observe/service-model.js';
+import { parseDuration } from '../../../src/hosts/node-api/duration.js';
+import { openSystemFile } from '../../../src/run/open-system.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 
 /** A service model whose traces come from a function, for testing the code that decides which scenarios a suite gets. */

@@ -1,6 +1,6 @@
-import type { StoreChange, StoredRow } from '../../../src/history/store-changes.js';
-import type { UnmovedCounters } from '../../../src/runtime/members/api/adapter-protocol.js';
-import { diffStoredRows } from '../../../src/runtime/members/stores/store.js';
+import type { UnmovedCounters } from '../../../src/features/clusters/adapter/api/adapter-protocol.js';
+import type { StoreChange, StoredRow } from '../../../src/features/services/model/store-changes.js';
+import { diffStoredRows } from '../../../src/features/services/stores/store.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import type { StoreCommand } from './program.js';
 

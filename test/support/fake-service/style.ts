@@ -1,4 +1,4 @@
-import { integerIn } from '../../../src/runtime/node-api/random.js';
+import { integerIn } from '../../../src/hosts/node-api/random.js';
 
 /** A style is everything about a fake service that must not change its verdict. */
 export interface Style {

@@ -1,5 +1,5 @@
-import type { StoredRow } from '../../../src/history/store-changes.js';
-import { integerIn } from '../../../src/runtime/node-api/random.js';
+import type { StoredRow } from '../../../src/features/services/model/store-changes.js';
+import { integerIn } from '../../../src/hosts/node-api/random.js';
 import { add, type FakeMember, type FakeTask, get, type StoreCommand } from './program.js';
 import { ALPHABETS, AMOUNT_FORMS, generateText, generateUuid, parseAmount, type Random, type Style } from './style.js';
 

@@ -1,4 +1,4 @@
-import { keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
+import { keyedRandom, randomSequence } from '../../../src/hosts/node-api/random.js';
 import { type LogRequest, type LogWorkload, type PickOne, REJECTED } from './log-workloads.js';
 
 type Server = (request: LogRequest) => unknown;

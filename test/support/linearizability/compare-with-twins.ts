@@ -1,15 +1,18 @@
-import { findBoundsViolation } from '../../../checkers/linearizability/bank/bounds.js';
-import { hasOptionalTransfers, toBankLedger } from '../../../checkers/linearizability/bank/ledger.js';
-import { createBankModel } from '../../../checkers/linearizability/bank/model.js';
-import { searchFromReadToRead } from '../../../checkers/linearizability/bank/read-to-read.js';
-import { searchBank } from '../../../checkers/linearizability/bank/search-bank.js';
-import { searchAnyModel } from '../../../checkers/linearizability/general/search.js';
-import type { PartitionSearch, SearchPartition } from '../../../checkers/linearizability/partition.js';
-import { decideDistinctQueue, hasDistinctValues } from '../../../checkers/linearizability/queue/distinct-values.js';
-import { queueModel } from '../../../checkers/linearizability/queue/model.js';
-import type { SequentialModel, TimedOp } from '../../../checkers/linearizability/search.js';
-import { findWitnessError } from '../../../checkers/linearizability/witness.js';
-import { keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
+import { findBoundsViolation } from '../../../checkers/more/linearizability/bank/bounds.js';
+import { hasOptionalTransfers, toBankLedger } from '../../../checkers/more/linearizability/bank/ledger.js';
+import { createBankModel } from '../../../checkers/more/linearizability/bank/model.js';
+import { searchFromReadToRead } from '../../../checkers/more/linearizability/bank/read-to-read.js';
+import { searchBank } from '../../../checkers/more/linearizability/bank/search-bank.js';
+import { searchAnyModel } from '../../../checkers/more/linearizability/general/search.js';
+import type { PartitionSearch, SearchPartition } from '../../../checkers/more/linearizability/partition.js';
+import {
+  decideDistinctQueue,
+  hasDistinctValues,
+} from '../../../checkers/more/linearizability/queue/distinct-values.js';
+import { queueModel } from '../../../checkers/more/linearizability/queue/model.js';
+import type { SequentialModel, TimedOp } from '../../../checkers/more/linearizability/search.js';
+import { findWitnessError } from '../../../checkers/more/linearizability/witness.js';
+import { keyedRandom, randomSequence } from '../../../src/hosts/node-api/random.js';
 import { isBankLinearizableByBruteForce } from './bank-twin.js';
 import { generateBankGroup, generateQueueTasks } from './banks-and-queues.js';
 import { isLinearizableByBruteForce } from './brute-force.js';

@@ -1,14 +1,14 @@
-import { tightenDeadlines } from '../../../checkers/linearizability/registers/deadlines.js';
-import { listFreeStartValues } from '../../../checkers/linearizability/registers/free-start.js';
-import { createStepMeter } from '../../../checkers/linearizability/registers/meter.js';
-import { createRegisterModel } from '../../../checkers/linearizability/registers/model.js';
-import { projectOntoValue } from '../../../checkers/linearizability/registers/projection.js';
-import { buildRegisterGraph } from '../../../checkers/linearizability/registers/register-graph.js';
-import { searchRegister } from '../../../checkers/linearizability/registers/search.js';
-import { buildTextGraph } from '../../../checkers/linearizability/registers/text-graph.js';
-import { assignCallBits, buildTimeline } from '../../../checkers/linearizability/registers/timeline.js';
-import { refuteWindow } from '../../../checkers/linearizability/registers/window.js';
-import { findWitnessError } from '../../../checkers/linearizability/witness.js';
+import { tightenDeadlines } from '../../../checkers/more/linearizability/registers/deadlines.js';
+import { listFreeStartValues } from '../../../checkers/more/linearizability/registers/free-start.js';
+import { createStepMeter } from '../../../checkers/more/linearizability/registers/meter.js';
+import { createRegisterModel } from '../../../checkers/more/linearizability/registers/model.js';
+import { projectOntoValue } from '../../../checkers/more/linearizability/registers/projection.js';
+import { buildRegisterGraph } from '../../../checkers/more/linearizability/registers/register-graph.js';
+import { searchRegister } from '../../../checkers/more/linearizability/registers/search.js';
+import { buildTextGraph } from '../../../checkers/more/linearizability/registers/text-graph.js';
+import { assignCallBits, buildTimeline } from '../../../checkers/more/linearizability/registers/timeline.js';
+import { refuteWindow } from '../../../checkers/more/linearizability/registers/window.js';
+import { findWitnessError } from '../../../checkers/more/linearizability/witness.js';
 import {
   generateRegisterHistory,
   type RandomBelow,

@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { BrokerUser } from '../../../src/runtime/nats/embedded-broker/options.js';
-import { startEmbeddedBroker } from '../../../src/runtime/nats/embedded-broker/start.js';
-import { findNatsServer } from '../../../src/runtime/nats/find-server.js';
-import { startServerProcess } from '../../../src/runtime/nats/server-process.js';
+import type { BrokerUser } from '../../../src/nats/embedded-broker/options.js';
+import { startEmbeddedBroker } from '../../../src/nats/embedded-broker/start.js';
+import { findNatsServer } from '../../../src/nats/find-server.js';
+import { startServerProcess } from '../../../src/nats/server-process.js';
 
 /** Starts either broker with the same options for the contract tests, and provides a raw TCP client. */
 

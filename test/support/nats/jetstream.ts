@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, type JetStreamManager, type NatsConnection } from 'nats';
-import { findNatsServer } from '../../../src/runtime/nats/find-server.js';
-import { type ServerProcess, startServerProcess } from '../../../src/runtime/nats/server-process.js';
+import { findNatsServer } from '../../../src/nats/find-server.js';
+import { type ServerProcess, startServerProcess } from '../../../src/nats/server-process.js';
 import { guardFolder, removeGuardedFolder } from '../../../src/support/process-groups.js';
 
 /** Starts one nats-server with JetStream, or a cluster of three, on loopback. */

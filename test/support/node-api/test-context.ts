@@ -1,6 +1,6 @@
-import { createMemoryDisk } from '../../../src/runtime/node-api/memory-disk.js';
-import type { Body, EventFields } from '../../../src/runtime/node-api/message.js';
-import type { NodeContext } from '../../../src/runtime/node-api/program.js';
+import { createMemoryDisk } from '../../../src/hosts/node-api/memory-disk.js';
+import type { Body, EventFields } from '../../../src/hosts/node-api/message.js';
+import type { NodeContext } from '../../../src/hosts/node-api/program.js';
 
 /** Captures the effects of a test's nodes, so that the test can apply them. `now` and `random` always return 0. */
 export interface TestNetwork {

@@ -1,6 +1,6 @@
 import type { BankConfig } from '../../../src/banks/bank/config.js';
-import type { Body, Message } from '../../../src/runtime/node-api/message.js';
-import type { Handlers, NodeProgram } from '../../../src/runtime/node-api/program.js';
+import type { Body, Message } from '../../../src/hosts/node-api/message.js';
+import type { Handlers, NodeProgram } from '../../../src/hosts/node-api/program.js';
 import {
   type BankEvidence,
   type BankRecord,

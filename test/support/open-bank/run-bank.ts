@@ -1,9 +1,9 @@
 import type { BankConfig } from '../../../src/banks/bank/config.js';
 import { bank } from '../../../src/banks/bank/system.js';
-import { SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
-import { checkInSimulation } from '../../../src/engine/run/simulate.js';
-import { parseScenario } from '../../../src/engine/scenario/parse.js';
-import type { NodeProgram } from '../../../src/runtime/node-api/program.js';
+import type { NodeProgram } from '../../../src/hosts/node-api/program.js';
+import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
+import { checkInSimulation } from '../../../src/run/simulate.js';
+import { parseScenario } from '../../../src/scenario/parse.js';
 
 /** Random partitions, crashes and message loss throughout a workload of 300 operations. */
 export const ROUGH_BANK_RUN = {

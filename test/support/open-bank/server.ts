@@ -1,6 +1,6 @@
 import type { BankConfig } from '../../../src/banks/bank/config.js';
-import type { Body } from '../../../src/runtime/node-api/message.js';
-import type { NodeContext } from '../../../src/runtime/node-api/program.js';
+import type { Body } from '../../../src/hosts/node-api/message.js';
+import type { NodeContext } from '../../../src/hosts/node-api/program.js';
 
 export type BankEvidence = 'none' | 'positions' | 'journal' | 'versions';
 

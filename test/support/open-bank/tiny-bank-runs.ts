@@ -1,5 +1,5 @@
-import type { SequentialModel, TimedOp } from '../../../checkers/linearizability/search.js';
-import { integerIn, keyedRandom } from '../../../src/runtime/node-api/random.js';
+import type { SequentialModel, TimedOp } from '../../../checkers/more/linearizability/search.js';
+import { integerIn, keyedRandom } from '../../../src/hosts/node-api/random.js';
 import {
   applyUpdate,
   type Balances,

@@ -1,7 +1,7 @@
 /** Small histories of ledgers that are not linearizable, and the definitions of the checks, evaluated by trying every subset. */
 
 import type { History } from '../../../src/history/history.js';
-import { integerIn, keyedRandom } from '../../../src/runtime/node-api/random.js';
+import { integerIn, keyedRandom } from '../../../src/hosts/node-api/random.js';
 import { isLinearizableByBruteForce } from '../linearizability/brute-force.js';
 import {
   applyUpdate,

@@ -1,12 +1,12 @@
 import { buildRunReport } from '../../../src/app/run/run-report.js';
-import { listViolatedRules, tallyRun } from '../../../src/engine/explore/tally.js';
-import type { RunResult } from '../../../src/engine/run/result.js';
+import { listViolatedRules, tallyRun } from '../../../src/features/search/explore/tally.js';
 import { renderJunit } from '../../../src/report/ci/junit.js';
 import { renderCsv } from '../../../src/report/ci/tables.js';
 import { renderHtmlReport } from '../../../src/report/html/page.js';
 import type { Report } from '../../../src/report/report.js';
 import { PLAIN_LAYOUT } from '../../../src/report/terminal/layout.js';
 import { renderTerminalReport } from '../../../src/report/terminal/terminal-report.js';
+import type { RunResult } from '../../../src/run/result.js';
 
 /** Renders a failed run in every format, and returns the rule that each of them names first. */
 export function findLeadingRules(result: RunResult): Record<string, string | undefined> {

@@ -1,6 +1,6 @@
 import { buildHistoryReport, runSelectedChecks } from '../../../src/app/history-report.js';
-import type { CheckOverrides } from '../../../src/engine/run/check-run.js';
-import type { RunResult } from '../../../src/engine/run/result.js';
+import type { CheckOverrides } from '../../../src/run/check-run.js';
+import type { RunResult } from '../../../src/run/result.js';
 
 /** Expects `check` to reach the result of a run from its history alone. */
 export function expectCheckAgrees({ log, verdict: ofRun, unmet }: RunResult, overrides: CheckOverrides = {}): void {

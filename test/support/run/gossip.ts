@@ -1,11 +1,11 @@
-import { SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
-import type { RunResult } from '../../../src/engine/run/result.js';
-import { runInSimulation } from '../../../src/engine/run/simulate.js';
-import { parseScenario } from '../../../src/engine/scenario/parse.js';
-import type { SingleRequestOperation } from '../../../src/runtime/clients/operation.js';
-import type { Body, Message } from '../../../src/runtime/node-api/message.js';
-import type { Handlers, NodeProgram } from '../../../src/runtime/node-api/program.js';
-import { defineSystem } from '../../../src/systems/api/define-system.js';
+import { defineSystem } from '../../../src/banks/system/define-system.js';
+import type { Body, Message } from '../../../src/hosts/node-api/message.js';
+import type { Handlers, NodeProgram } from '../../../src/hosts/node-api/program.js';
+import type { SingleRequestOperation } from '../../../src/run/clients/operation.js';
+import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
+import type { RunResult } from '../../../src/run/result.js';
+import { runInSimulation } from '../../../src/run/simulate.js';
+import { parseScenario } from '../../../src/scenario/parse.js';
 
 /** How the nodes of a small open system behave. They keep a set, and send it to their peers periodically. */
 export interface Gossip {

@@ -1,16 +1,16 @@
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
-import { findIncompleteReply, unreadablePublicationsOf } from '../../../checkers/protocol/checker.js';
+import { findIncompleteReply, unreadablePublicationsOf } from '../../../checkers/more/protocol/checker.js';
 import { buildRunReport } from '../../../src/app/run/run-report.js';
-import { SYSTEMS } from '../../../src/engine/catalog/registry.js';
-import { SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
-import type { RunResult } from '../../../src/engine/run/result.js';
-import { runInSimulation } from '../../../src/engine/run/simulate.js';
-import { parseScenario } from '../../../src/engine/scenario/parse.js';
+import { SYSTEMS } from '../../../src/banks/registry.js';
+import type { Body } from '../../../src/hosts/node-api/message.js';
+import type { NodeContext, NodeProgram } from '../../../src/hosts/node-api/program.js';
 import { runToJson } from '../../../src/report/json.js';
 import { PLAIN_LAYOUT } from '../../../src/report/terminal/layout.js';
 import { renderTerminalReport } from '../../../src/report/terminal/terminal-report.js';
-import type { Body } from '../../../src/runtime/node-api/message.js';
-import type { NodeContext, NodeProgram } from '../../../src/runtime/node-api/program.js';
+import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
+import type { RunResult } from '../../../src/run/result.js';
+import { runInSimulation } from '../../../src/run/simulate.js';
+import { parseScenario } from '../../../src/scenario/parse.js';
 
 const CLUSTER_WORKLOAD = 'workload: {clients: 2, operations: 4, amount: [1, 9]}';
 

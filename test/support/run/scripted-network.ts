@@ -1,6 +1,6 @@
-import { createEventQueue } from '../../../src/runtime/hosts/sim/event-queue.js';
-import { createStreamNetwork } from '../../../src/runtime/network/streams/stream-network.js';
-import type { NetworkTap } from '../../../src/runtime/network/streams/tap.js';
+import { createStreamNetwork } from '../../../src/features/simulators/network/stream-network.js';
+import type { NetworkTap } from '../../../src/features/simulators/network/tap.js';
+import { createEventQueue } from '../../../src/hosts/sim/event-queue.js';
 
 /** The machines `a` and `b` on a tapped network. `b` accepts connections to port 7000, and refuses others. Each call takes 5 ms. */
 export function createScriptedNetwork(tap: NetworkTap, host = '10.0.0.2') {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../cli/run-cli.js';
 
-const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/foreign-stores/testdata');
+const TESTDATA = join(PACKAGE_ROOT, 'test/features/services/foreign-stores/testdata');
 
 export const VISIT_SERVICE = `node ${TESTDATA}/service.cjs`;
 

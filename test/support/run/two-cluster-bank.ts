@@ -1,21 +1,21 @@
-import { createScenarioDriver } from '../../../src/engine/run/drivers/scenario-driver.js';
-import { createRunHeader } from '../../../src/engine/run/header.js';
-import { SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
-import { builtInProgram } from '../../../src/engine/run/process-programs.js';
-import { sinkRecorderFactory } from '../../../src/engine/run/recording.js';
-import { createRunner } from '../../../src/engine/run/runner/runner.js';
-import { parseScenario } from '../../../src/engine/scenario/parse.js';
+import type { System } from '../../../src/banks/system/system.js';
 import type { Group, SystemSpec } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { parseHistory } from '../../../src/history/io/read.js';
 import { memorySink } from '../../../src/history/io/recorder/sinks.js';
-import type { ClientContext, ClientProgram, OperationCoroutine } from '../../../src/runtime/clients/operation.js';
-import { createSimulator } from '../../../src/runtime/hosts/sim/simulator.js';
-import { errorBody } from '../../../src/runtime/node-api/errors.js';
-import type { Body, EventFields, Message } from '../../../src/runtime/node-api/message.js';
-import type { NodeProgram } from '../../../src/runtime/node-api/program.js';
-import { integerIn } from '../../../src/runtime/node-api/random.js';
-import type { System } from '../../../src/systems/api/system.js';
+import { errorBody } from '../../../src/hosts/node-api/errors.js';
+import type { Body, EventFields, Message } from '../../../src/hosts/node-api/message.js';
+import type { NodeProgram } from '../../../src/hosts/node-api/program.js';
+import { integerIn } from '../../../src/hosts/node-api/random.js';
+import { createSimulator } from '../../../src/hosts/sim/simulator.js';
+import type { ClientContext, ClientProgram, OperationCoroutine } from '../../../src/run/clients/operation.js';
+import { createScenarioDriver } from '../../../src/run/drivers/scenario-driver.js';
+import { createRunHeader } from '../../../src/run/header.js';
+import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
+import { builtInProgram } from '../../../src/run/process-programs.js';
+import { sinkRecorderFactory } from '../../../src/run/recording.js';
+import { createRunner } from '../../../src/run/runner/runner.js';
+import { parseScenario } from '../../../src/scenario/parse.js';
 
 /**
  * A test bank with two clusters of ten accounts each. The client performs a transfer itself: it debits one account with

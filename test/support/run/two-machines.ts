@@ -1,7 +1,10 @@
+import type { SocketInput, TcpTimeouts } from '../../../src/features/simulators/network/packets.js';
+import {
+  createStreamNetwork,
+  type StreamNetworkOptions,
+} from '../../../src/features/simulators/network/stream-network.js';
 import type { RouteTraffic } from '../../../src/history/traffic-events.js';
-import { createEventQueue } from '../../../src/runtime/hosts/sim/event-queue.js';
-import type { SocketInput, TcpTimeouts } from '../../../src/runtime/network/streams/packets.js';
-import { createStreamNetwork, type StreamNetworkOptions } from '../../../src/runtime/network/streams/stream-network.js';
+import { createEventQueue } from '../../../src/hosts/sim/event-queue.js';
 
 export const addresses = { a: '10.0.0.1', b: '10.0.0.2' };
 export const from = { host: addresses.a, port: 40000 };

@@ -1,15 +1,15 @@
-import { createScenarioDriver } from '../../../src/engine/run/drivers/scenario-driver.js';
-import { createRunHeader } from '../../../src/engine/run/header.js';
-import { sinkRecorderFactory } from '../../../src/engine/run/recording.js';
-import { createRunner } from '../../../src/engine/run/runner/runner.js';
-import { parseScenario } from '../../../src/engine/scenario/parse.js';
-import type { Scenario } from '../../../src/engine/scenario/scenario.js';
+import type { System } from '../../../src/banks/system/system.js';
 import type { History } from '../../../src/history/history.js';
 import { parseHistory } from '../../../src/history/io/read.js';
 import { memorySink } from '../../../src/history/io/recorder/sinks.js';
-import { createSimulator } from '../../../src/runtime/hosts/sim/simulator.js';
-import type { NodeProgram } from '../../../src/runtime/node-api/program.js';
-import type { System } from '../../../src/systems/api/system.js';
+import type { NodeProgram } from '../../../src/hosts/node-api/program.js';
+import { createSimulator } from '../../../src/hosts/sim/simulator.js';
+import { createScenarioDriver } from '../../../src/run/drivers/scenario-driver.js';
+import { createRunHeader } from '../../../src/run/header.js';
+import { sinkRecorderFactory } from '../../../src/run/recording.js';
+import { createRunner } from '../../../src/run/runner/runner.js';
+import { parseScenario } from '../../../src/scenario/parse.js';
+import type { Scenario } from '../../../src/scenario/scenario.js';
 
 /**
  * A test system for the simulated disk: one node that stores entries in a log and is crashed repeatedly while clients

@@ -1,6 +1,6 @@
 import { createServer } from 'node:net';
 import { createInterface } from 'node:readline';
-import type { Body } from '../../../src/runtime/node-api/message.js';
+import type { Body } from '../../../src/hosts/node-api/message.js';
 import { STATE_MACHINES } from './correct-nodes.js';
 import { SABOTEURS, type Saboteur } from './saboteurs.js';
 

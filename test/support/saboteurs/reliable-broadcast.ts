@@ -1,5 +1,5 @@
-import type { Disk } from '../../../src/runtime/node-api/disk.js';
-import type { Handlers, NodeContext } from '../../../src/runtime/node-api/program.js';
+import type { Disk } from '../../../src/hosts/node-api/disk.js';
+import type { Handlers, NodeContext } from '../../../src/hosts/node-api/program.js';
 
 const TICK_MS = 300;
 /** The number of unacknowledged entries that may be on their way to one peer. */

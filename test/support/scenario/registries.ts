@@ -1,13 +1,13 @@
-import type { CompleteRegistries } from '../../../src/engine/scenario/registries.js';
-import type { ClientOperation } from '../../../src/runtime/clients/operation.js';
-import { crash } from '../../../src/runtime/faults/crash.js';
-import { delay } from '../../../src/runtime/faults/delay.js';
-import { loss } from '../../../src/runtime/faults/loss.js';
-import { partition } from '../../../src/runtime/faults/partition.js';
-import { createRandomFault } from '../../../src/runtime/faults/random.js';
-import { reorder } from '../../../src/runtime/faults/reorder.js';
-import { skew } from '../../../src/runtime/faults/skew.js';
-import { ConfigError, type System } from '../../../src/systems/api/system.js';
+import { ConfigError, type System } from '../../../src/banks/system/system.js';
+import type { ClientOperation } from '../../../src/run/clients/operation.js';
+import { crash } from '../../../src/run/faults/crash.js';
+import { delay } from '../../../src/run/faults/delay.js';
+import { loss } from '../../../src/run/faults/loss.js';
+import { partition } from '../../../src/run/faults/partition.js';
+import { createRandomFault } from '../../../src/run/faults/random.js';
+import { reorder } from '../../../src/run/faults/reorder.js';
+import { skew } from '../../../src/run/faults/skew.js';
+import type { CompleteRegistries } from '../../../src/scenario/registries.js';
 
 /** Small, fixed registries, so that tests do not change when a system, fault or checker is added. */
 export const TEST_REGISTRIES: CompleteRegistries = {

@@ -1,6 +1,6 @@
 import { type BranchConfig, resolveBranchConfig } from '../../../src/banks/branch-bank/config.js';
-import type { Body, Message } from '../../../src/runtime/node-api/message.js';
-import type { NodeProgram } from '../../../src/runtime/node-api/program.js';
+import type { Body, Message } from '../../../src/hosts/node-api/message.js';
+import type { NodeProgram } from '../../../src/hosts/node-api/program.js';
 import { createTestContext, type TestNetwork } from '../node-api/test-context.js';
 
 /** A small in-memory deployment of branches. The test delivers every message explicitly. */

@@ -1,7 +1,7 @@
 import { type LedgerConfig, resolveLedgerConfig } from '../../../src/banks/mutex-ledger/config.js';
-import type { Body, Message } from '../../../src/runtime/node-api/message.js';
-import type { NodeProgram } from '../../../src/runtime/node-api/program.js';
-import { integerIn, keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
+import type { Body, Message } from '../../../src/hosts/node-api/message.js';
+import type { NodeProgram } from '../../../src/hosts/node-api/program.js';
+import { integerIn, keyedRandom, randomSequence } from '../../../src/hosts/node-api/random.js';
 import { createTestContext, type TestNetwork } from '../node-api/test-context.js';
 
 /** A small in-memory deployment with FIFO channels. The seed determines which channel delivers next. */

@@ -1,19 +1,19 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { planRequirements } from '../../../src/app/conform/plan-requirements.js';
-import { openConformanceScenarios } from '../../../src/app/conform/select-scenarios.js';
-import { checkInSimulation } from '../../../src/engine/run/simulate.js';
-import { withMutant, withNodeCommand } from '../../../src/engine/scenario/overrides.js';
-import type { Scenario } from '../../../src/engine/scenario/scenario.js';
-import { scenarioNameOf } from '../../../src/report/conformance/conformance-run.js';
-import { hasFailed } from '../../../src/report/conformance/render-requirements.js';
-import { assessRequirements } from '../../../src/report/conformance/requirements.js';
-import type { Body } from '../../../src/runtime/node-api/message.js';
+import { applyMutantDiff } from '../../../src/banks/system/mutant-diff.js';
+import { interceptProgram } from '../../../src/banks/system/peers.js';
+import type { System } from '../../../src/banks/system/system.js';
+import { planRequirements } from '../../../src/conform/plan-requirements.js';
+import { scenarioNameOf } from '../../../src/conform/report/conformance-run.js';
+import { hasFailed } from '../../../src/conform/report/render-requirements.js';
+import { assessRequirements } from '../../../src/conform/report/requirements.js';
+import { openConformanceScenarios } from '../../../src/conform/select-scenarios.js';
+import type { Body } from '../../../src/hosts/node-api/message.js';
+import { checkInSimulation } from '../../../src/run/simulate.js';
+import { withMutant, withNodeCommand } from '../../../src/scenario/overrides.js';
+import type { Scenario } from '../../../src/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import type { System } from '../../../src/systems/api/system.js';
-import { applyMutantDiff } from '../../../src/systems/mutant-diff.js';
-import { interceptProgram } from '../../../src/systems/peers.js';
 
 /**
  * A node that breaks a requirement: a mutant of the reference implementation, or a `diff` against the JavaScript example, with paths

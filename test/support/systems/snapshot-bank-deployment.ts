@@ -1,8 +1,8 @@
 import { resolveSnapshotConfig } from '../../../src/banks/snapshot-bank/config.js';
 import { program } from '../../../src/banks/snapshot-bank/node.js';
-import type { Body, Message } from '../../../src/runtime/node-api/message.js';
-import type { NodeContext } from '../../../src/runtime/node-api/program.js';
-import { keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
+import type { Body, Message } from '../../../src/hosts/node-api/message.js';
+import type { NodeContext } from '../../../src/hosts/node-api/program.js';
+import { keyedRandom, randomSequence } from '../../../src/hosts/node-api/random.js';
 import { createTestContext, type TestNetwork } from '../node-api/test-context.js';
 
 /** A small in-memory deployment. Messages wait on their channels until the test delivers them. */

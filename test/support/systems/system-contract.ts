@@ -1,14 +1,17 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
-import { assignmentInputToScenario, assignmentOutputLines } from '../../../src/app/live/input-scenario.js';
-import { openScenario, RECORDED_SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
-import type { RunResult } from '../../../src/engine/run/result.js';
-import { checkInSimulation } from '../../../src/engine/run/simulate.js';
-import { parseScenario } from '../../../src/engine/scenario/parse.js';
-import type { Scenario } from '../../../src/engine/scenario/scenario.js';
+import type { System } from '../../../src/banks/system/system.js';
+import {
+  assignmentInputToScenario,
+  assignmentOutputLines,
+} from '../../../src/features/courses/inputs/input-scenario.js';
+import { openScenario, RECORDED_SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
+import type { RunResult } from '../../../src/run/result.js';
+import { checkInSimulation } from '../../../src/run/simulate.js';
+import { parseScenario } from '../../../src/scenario/parse.js';
+import type { Scenario } from '../../../src/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import type { System } from '../../../src/systems/api/system.js';
 import { expectGolden } from '../golden.js';
 import { findLeadingRules } from '../report/leading-rules.js';
 import { expectCheckAgrees } from '../run/check-agreement.js';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { History } from '../../../../src/history/history.js';
-import { integerIn, keyedRandom, randomSequence } from '../../../../src/runtime/node-api/random.js';
+import { integerIn, keyedRandom, randomSequence } from '../../../../src/hosts/node-api/random.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { generateCausalLedger, historyOfLedgerCalls } from '../../../../test/generators/causal-ledger.js';
 import { formatWholeVerdict } from '../../../../test/support/checkers/format-verdict.js';

@@ -1,4 +1,4 @@
-import type { Handlers, NodeContext } from '../../../runtime/node-api/program.js';
+import type { Handlers, NodeContext } from '../../../hosts/node-api/program.js';
 import type { TransactionOutcome } from '../paxos/participant.js';
 import type { ClusterAccounts } from './accounts.js';
 

@@ -1,11 +1,15 @@
-import type { Bank } from '../../../systems/api/bank.js';
-import { readSystemSpec } from '../../../systems/spec-file.js';
-import { createPatternCompiler } from '../assignment/output-patterns.js';
-import { PLAIN_PATTERN_KINDS } from '../assignment/pattern-kinds.js';
+import { createPatternCompiler } from '../../../features/courses/banks/common/output-patterns.js';
+import { PLAIN_PATTERN_KINDS } from '../../../features/courses/banks/common/pattern-kinds.js';
+import {
+  type AssignmentVariant,
+  createClusterInputReader,
+  withoutLastSummary,
+} from '../../../features/courses/banks/sharded/input.js';
+import { createClusterOutputReader } from '../../../features/courses/banks/sharded/output.js';
+import { createClusterPrompt } from '../../../features/courses/banks/sharded/prompt.js';
+import type { Bank } from '../../system/bank.js';
+import { readSystemSpec } from '../../system/spec-file.js';
 import { createCourseStarter } from '../starter.js';
-import { type AssignmentVariant, createClusterInputReader, withoutLastSummary } from './assignment/input.js';
-import { createClusterOutputReader } from './assignment/output.js';
-import { createClusterPrompt } from './assignment/prompt.js';
 import { type ClusterBankConfig, clusterBankBalances, clusterBankMaxSilence, configureClusterBank } from './config.js';
 
 /** Returns the fields that the banks of Paxos clusters have in common. */

@@ -1,4 +1,4 @@
-import type { Body } from '../../../runtime/node-api/message.js';
+import type { Body } from '../../../hosts/node-api/message.js';
 import { createAcceptLog } from './accept-log.js';
 import { NO_BALLOT } from './ballot.js';
 import { type CheckpointPart, createCatchUp } from './catch-up.js';

@@ -1,4 +1,4 @@
-import type { Body } from '../../../runtime/node-api/message.js';
+import type { Body } from '../../../hosts/node-api/message.js';
 import type { PaxosBallot } from './ballot.js';
 import { createLeaderHeartbeat } from './heartbeat.js';
 import type { PaxosIo } from './io.js';

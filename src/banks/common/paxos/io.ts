@@ -1,5 +1,5 @@
-import type { Body, EventFields } from '../../../runtime/node-api/message.js';
-import type { NodeContext, Timer } from '../../../runtime/node-api/program.js';
+import type { Body, EventFields } from '../../../hosts/node-api/message.js';
+import type { NodeContext, Timer } from '../../../hosts/node-api/program.js';
 import type { WalRecord, WriteAheadLog } from './write-ahead-log.js';
 
 /**

@@ -1,4 +1,4 @@
-import type { NodeContext } from '../../../runtime/node-api/program.js';
+import type { NodeContext } from '../../../hosts/node-api/program.js';
 import type { LogCommand } from './accept-log.js';
 import type { ReplicatedStateMachine } from './executor.js';
 import { createReplicatedLog, type ReplicatedLog, type ReplicatedLogOptions } from './replicated-log.js';

@@ -1,5 +1,5 @@
-import type { Body, Message } from '../../../runtime/node-api/message.js';
-import type { Handlers, NodeContext } from '../../../runtime/node-api/program.js';
+import type { Body, Message } from '../../../hosts/node-api/message.js';
+import type { Handlers, NodeContext } from '../../../hosts/node-api/program.js';
 import type { LogCommand } from './accept-log.js';
 import {
   type CommitDecision,

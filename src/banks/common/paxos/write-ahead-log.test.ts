@@ -1,5 +1,5 @@
-import type { Disk } from '../../../runtime/node-api/disk.js';
-import { createMemoryDisk } from '../../../runtime/node-api/memory-disk.js';
+import type { Disk } from '../../../hosts/node-api/disk.js';
+import { createMemoryDisk } from '../../../hosts/node-api/memory-disk.js';
 import { createWriteAheadLog, type WalRecord } from './write-ahead-log.js';
 
 const promised = (number: number): WalRecord => ({ promised: [number, 'n1'] });

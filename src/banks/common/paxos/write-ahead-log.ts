@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import type { Disk } from '../../../runtime/node-api/disk.js';
+import type { Disk } from '../../../hosts/node-api/disk.js';
 import type { AcceptedProposal, PaxosInstanceId } from './accept-log.js';
 import type { PaxosBallot } from './ballot.js';
 import type { LogCheckpoint } from './checkpoint.js';

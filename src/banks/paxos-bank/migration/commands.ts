@@ -1,4 +1,4 @@
-import type { EventFields } from '../../../runtime/node-api/message.js';
+import type { EventFields } from '../../../hosts/node-api/message.js';
 import { type ClusterBankConfig, createClusterLookup } from '../../common/cluster/config.js';
 import type { LogCommand } from '../../common/paxos/accept-log.js';
 import type { CrossClusterCommand } from '../../common/paxos/two-phase-commit.js';

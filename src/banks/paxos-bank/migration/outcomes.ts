@@ -1,4 +1,4 @@
-import type { Body } from '../../../runtime/node-api/message.js';
+import type { Body } from '../../../hosts/node-api/message.js';
 import { abortedTransferReply, type ClusterAccounts, type TransferLeg } from '../../common/cluster/accounts.js';
 import type { CommitDecision, TransactionOutcome } from '../../common/paxos/participant.js';
 

@@ -1,5 +1,5 @@
-import type { Body } from '../../../runtime/node-api/message.js';
-import type { Handlers, NodeContext } from '../../../runtime/node-api/program.js';
+import type { Body } from '../../../hosts/node-api/message.js';
+import type { Handlers, NodeContext } from '../../../hosts/node-api/program.js';
 import type { ClusterAccounts, TransferCommand } from '../../common/cluster/accounts.js';
 import type { LogCommand } from '../../common/paxos/accept-log.js';
 import type { CommitExtension, CrossClusterCommand, TwoPhaseCommit } from '../../common/paxos/two-phase-commit.js';

@@ -1,5 +1,5 @@
-import type { Body } from '../../../runtime/node-api/message.js';
-import type { NodeContext } from '../../../runtime/node-api/program.js';
+import type { Body } from '../../../hosts/node-api/message.js';
+import type { NodeContext } from '../../../hosts/node-api/program.js';
 import type { TwoPhaseCommit } from '../../common/paxos/two-phase-commit.js';
 import { DEFAULT_MIGRATION_BATCH, type PaxosBankConfig } from '../config.js';
 import type { MigrationBatch, MigrationCommand } from './commands.js';

@@ -1,6 +1,6 @@
-import { errorBody } from '../../../runtime/node-api/errors.js';
-import type { Body } from '../../../runtime/node-api/message.js';
-import type { NodeContext } from '../../../runtime/node-api/program.js';
+import { errorBody } from '../../../hosts/node-api/errors.js';
+import type { Body } from '../../../hosts/node-api/message.js';
+import type { NodeContext } from '../../../hosts/node-api/program.js';
 import type { ClusterAccounts, TransferCommand } from '../../common/cluster/accounts.js';
 import type { LogCommand } from '../../common/paxos/accept-log.js';
 import type { CommitDecision, TransactionStore } from '../../common/paxos/participant.js';

@@ -8,9 +8,9 @@ import {
   parseVotedValue,
 } from '../../../../checkers/analysis/paxos-fields.js';
 import { reportedBlocksOf, reportedPostingsOf } from '../../../../checkers/analysis/postings.js';
-import { isChosen } from '../../../../checkers/consensus/state.js';
 import type { Violation } from '../../../../checkers/core/verdict.js';
 import { type PaxosTrace, paxosTraceOf, transactionNamedBy } from '../../../../checkers/diagnosis/paxos-trace.js';
+import { isChosen } from '../../../../checkers/more/consensus/state.js';
 import { holdersOf } from '../../../history/groups.js';
 import type { History } from '../../../history/history.js';
 import { getOrCreate } from '../../../support/collections.js';

@@ -1,3 +1,4 @@
+import { createTrafficList } from '../../../features/clusters/report/timeline/traffic-list.js';
 import { eventActor } from '../../describe-event.js';
 import { escapeTerminal } from '../../escape.js';
 import { labelEvent } from '../../explanation/event-label.js';
@@ -13,7 +14,6 @@ import { createLogPane } from './log-pane.js';
 import { drawRuler, drawWholeRun } from './ruler.js';
 import { connectRunChart } from './run-chart-clicks.js';
 import type { TimelineColors, TimelineState } from './state.js';
-import { createTrafficList } from './traffic-list.js';
 import { unpackHistory } from './unpack.js';
 import { createViews } from './views.js';
 

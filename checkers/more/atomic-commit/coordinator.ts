@@ -1,0 +1,96 @@
+import type { History } from '../../../src/history/history.js';
+import { groupByKey } from '../../../src/support/collections.js';
+import { finalReadsOf } from '../../analysis/final-reads.js';
+import { runMilestonesOf } from '../../analysis/incarnations.js';
+import { oncePerHistory } from '../../analysis/once-per-history.js';
+import { clientOperationsOf } from '../../analysis/operations.js';
+import { formatTransferRequest, transferRequestsOf } from '../../analysis/transfer-requests.js';
+import { type Explanation, type FindingsBuilder, step } from '../../core/findings.js';
+import {
+  type CrossClusterTransaction,
+  commitActionStep,
+  crossClusterTransactionsOf,
+  firstCommitAction,
+} from './two-phase-commit.js';
+
+const TERMS = ['from', 'to', 'amount'];
+
+/** Client invocations by transaction. Excludes the harness's final outcome queries, which also name a transaction. */
+const invokesByTx = oncePerHistory((history) => {
+  const { invoke, isHarness } = clientOperationsOf(history);
+  return groupByKey(
+    invoke.filter((_, operation) => !isHarness(operation)),
+    (row) => history.tx[row],
+  );
+});
+
+/** A prepare message must match the client's request. Participants trust it, so a mismatch is the coordinator's bug. */
+export function checkPrepareTerms({ history, violation }: FindingsBuilder, transaction: CrossClusterTransaction): void {
+  const { tx, actions } = transaction;
+  const request = transferRequestsOf(history).get(tx);
+  const clientPrepare = firstCommitAction(transaction, 'prepare', -1);
+  if (request === undefined && clientPrepare !== undefined) {
+    const summary = `${clientPrepare.node} asked ${clientPrepare.to} to prepare ${tx}, but no client operation has that transaction id.`;
+    return violation('terms', summary, commitActionStep(clientPrepare));
+  }
+  if (request === undefined) return;
+  for (const action of actions.filter(({ kind }) => kind === 'prepare')) {
+    const body = history.body(action.row);
+    const prepared = (body.command ?? body) as Record<string, unknown>;
+    const differenceTo = (invoke: number) => {
+      const requested = history.body(invoke);
+      return TERMS.find(
+        (term) =>
+          prepared[term] !== undefined && requested[term] !== undefined && `${prepared[term]}` !== `${requested[term]}`,
+      );
+    };
+    const term = differenceTo(request.row);
+    // A client may reuse a transaction id with different terms, so any of its invocations may match.
+    const matchesInvocation = (invoke: number) => differenceTo(invoke) === undefined;
+    if (term === undefined || invokesByTx(history).get(history.tx[request.row])!.some(matchesInvocation)) continue;
+    const summary = `${action.node} asked ${action.to} to prepare ${tx} with "${term}" set to ${prepared[term]}, but the client requested ${formatTransferRequest(history, request)}.`;
+    return violation('terms', summary, step(`${request.client} requests ${tx}`, request.row), commitActionStep(action));
+  }
+}
+
+/** A coordinating client may report a transaction as applied only if it sends a commit decision. */
+export function checkCoordinatorResult(
+  { history, violation }: FindingsBuilder,
+  transaction: CrossClusterTransaction,
+): void {
+  const { tx } = transaction;
+  const prepare = firstCommitAction(transaction, 'prepare', -1);
+  const abort = firstCommitAction(transaction, 'abort', -1);
+  const applied = transferRequestsOf(history).get(tx)?.applied;
+  if (prepare === undefined || applied === undefined || firstCommitAction(transaction, 'commit')) return;
+  if (abort === undefined && runMilestonesOf(history).done < 0) return;
+  const conflict = abort === undefined ? 'never sent a commit decision' : `sent an abort to ${abort.to}`;
+  const summary = `coordinator ${prepare.node} reported ${tx} as applied, but it ${conflict}.`;
+  violation(
+    'decision',
+    summary,
+    commitActionStep(abort ?? prepare),
+    step(`${prepare.node} reports ${tx} as applied`, applied),
+  );
+}
+
+/**
+ * Explains locks that are still held because the coordinating client never sent a decision. Also names a node that
+ * claims to know the outcome anyway.
+ */
+export function explainUndecided(history: History, tx: string): Explanation | undefined {
+  const transaction = crossClusterTransactionsOf(history).get(tx);
+  const prepare = transaction && firstCommitAction(transaction, 'prepare', -1);
+  if (prepare === undefined || (firstCommitAction(transaction!, 'commit') ?? firstCommitAction(transaction!, 'abort')))
+    return undefined;
+  const claim = finalReadsOf(history).outcomes.find((one) => one.tx === tx && one.outcome !== 'unknown');
+  const claimNote =
+    claim === undefined
+      ? ''
+      : `, yet ${claim.node} reports at the end that ${tx} was ${claim.outcome === 'applied' ? '' : 'never '}applied`;
+  return [
+    `coordinator ${prepare.node} never sent a decision${claimNote}`,
+    commitActionStep(prepare),
+    step(claim ? `${claim.node} replies "${claim.outcome}" to the final outcome query` : '', claim?.row),
+  ];
+}

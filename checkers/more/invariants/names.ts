@@ -1,0 +1,39 @@
+import { canonicalJson } from '../../../src/history/json/exact-json.js';
+import { getOrCreate } from '../../../src/support/collections.js';
+import type { NamedRule } from '../../core/finding-id.js';
+import { truncateMessage } from '../../core/findings.js';
+
+/** Returns the name of the invariant that a key is an instance of: `leader/*` for `leader/7` and for `["leader", 7]`. */
+export function nameOfInvariantKey(key: unknown): string {
+  const parts = [key].flat().map((part) => (typeof part === 'string' ? part : canonicalJson(part)));
+  return truncateMessage(maskNumbers(parts.join('/')));
+}
+
+/** A word with a digit is taken for an ID, except that the first word keeps a prefix, as in `slot-18`. */
+function maskNumbers(text: string): string {
+  return text.replace(/[\w-]+/g, (word, offset) => {
+    const digit = word.search(/\d/);
+    if (digit < 0) return word;
+    return offset === 0 && !/^[\da-f-]{8,}$/i.test(word) ? `${word.slice(0, digit)}*` : '*';
+  });
+}
+
+const MAX_SIMILAR_NAMES = 20;
+const MAX_PATTERNS_PER_RULE = 200;
+
+/**
+ * Returns a function that bounds the number of names, because a node may build them from data. Of many similar names, it
+ * replaces the later ones with their pattern, so that they leave room for other invariants.
+ */
+export function createNameLimiter(): (finding: NamedRule) => NamedRule {
+  const patternsByRule = new Map<string, Map<string, Set<string>>>();
+  return ({ rule, name }) => {
+    if (name === undefined) return { rule };
+    const patterns = getOrCreate(patternsByRule, rule, () => new Map<string, Set<string>>());
+    const pattern = maskNumbers(name).replace(/([/:]).*/s, '$1*');
+    if (patterns.size === MAX_PATTERNS_PER_RULE && !patterns.has(pattern)) return { rule, name: '*' };
+    const similar = getOrCreate(patterns, pattern, () => new Set<string>());
+    if (similar.size < MAX_SIMILAR_NAMES) similar.add(name);
+    return { rule, name: similar.has(name) ? name : pattern };
+  };
+}

@@ -1,0 +1,100 @@
+import { debitsOf, isUncovered } from '../../../../analysis/open-bank/legs.js';
+import type { BankTask, TransferOp } from '../model.js';
+
+/** A group of accounts whose initial balances are all known. */
+export interface ExactGroup {
+  initial: ReadonlyMap<string, number>;
+  allowsOverdraft: boolean;
+  tasks: readonly BankTask[];
+}
+
+/** Whether each transfer of unknown outcome is applied, by task. One that is absent is applied if it is covered. */
+export type ChosenOutcomes = ReadonlyMap<number, boolean>;
+
+/**
+ * Builds an order one task at a time. A task that cannot have its result yet waits on the account that prevents it, and
+ * is placed as soon as that account allows.
+ */
+export function createBankReplay({ initial, allowsOverdraft, tasks }: ExactGroup, outcomes: ChosenOutcomes) {
+  const balances = new Map(initial);
+  const order: number[] = [];
+  const applied = new Set<number>();
+  const waiting = new Set<number>();
+  const waitingOn = new Map<string, number[]>();
+  /** The earlier values of the balances, for `mark`. */
+  const undoLog: [account: string, balance: number][] = [];
+  const counter = { steps: 0 };
+
+  function add(account: string, change: number): void {
+    undoLog.push([account, balances.get(account)!]);
+    balances.set(account, balances.get(account)! + change);
+  }
+
+  function findShortAccount({ legs }: TransferOp): string | undefined {
+    for (const leg of legs) if (leg.needs > 0 && isUncovered(leg, balances.get(leg.account)!)) return leg.account;
+    return undefined;
+  }
+
+  /** Places the task and adds the accounts that it changes to `changed`, or returns the account that prevents it. */
+  function place(task: number, changed: string[]): string | undefined {
+    counter.steps++;
+    const { op } = tasks[task];
+    if (op.is === 'read') {
+      const wrong = op.balances.find(([account, balance]) => balances.get(account) !== balance);
+      if (wrong !== undefined) return wrong[0];
+    } else {
+      const short = allowsOverdraft ? undefined : findShortAccount(op);
+      const isCovered = short === undefined;
+      const isApplied = op.result === 'unknown' ? (outcomes.get(task) ?? isCovered) : op.result === 'applied';
+      const isAborted = !isApplied && op.result === 'unknown' && op.mayFail === true;
+      // A refusal waits only on its first debit. If another one would do, a search finds that.
+      if (isApplied !== isCovered && !isAborted) return short ?? (debitsOf(op)[0] ?? op.legs[0]).account;
+      if (isApplied) {
+        applied.add(task);
+        for (const { account, change } of op.legs) {
+          add(account, change);
+          changed.push(account);
+        }
+      }
+    }
+    order.push(task);
+    return undefined;
+  }
+
+  function placeOrWait(task: number, changed: string[]): void {
+    const blocker = place(task, changed);
+    if (blocker === undefined) return void waiting.delete(task);
+    waiting.add(task);
+    if (!waitingOn.get(blocker)?.push(task)) waitingOn.set(blocker, [task]);
+  }
+
+  /** Places the task now or when it becomes possible. */
+  function offer(task: number): void {
+    const changed: string[] = [];
+    placeOrWait(task, changed);
+    for (const account of changed) {
+      const woken = waitingOn.get(account) ?? [];
+      waitingOn.delete(account);
+      for (const other of woken) placeOrWait(other, changed);
+    }
+  }
+
+  /** Returns a function that takes back everything that is offered after this call. */
+  function mark(): () => void {
+    const placed = order.length;
+    const logged = undoLog.length;
+    const waited = [...waiting];
+    counter.steps += waited.length;
+    return () => {
+      for (const task of order.splice(placed)) applied.delete(task);
+      for (const [account, balance] of undoLog.splice(logged).reverse()) balances.set(account, balance);
+      waiting.clear();
+      waitingOn.clear();
+      for (const task of waited) offer(task);
+    };
+  }
+
+  return { order, applied, waiting: waiting as ReadonlySet<number>, counter, offer, mark };
+}
+
+export type BankReplay = ReturnType<typeof createBankReplay>;

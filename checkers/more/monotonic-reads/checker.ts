@@ -1,0 +1,58 @@
+import type { History } from '../../../src/history/history.js';
+import { isOpenBank } from '../../analysis/open-bank/calls.js';
+import { checkBankFreshness } from '../../analysis/open-bank/freshness.js';
+import {
+  createSessionFindings,
+  describeSessionWrite,
+  formatSessionResult,
+  sessionClientOf,
+  sessionNodeOf,
+} from '../../analysis/sessions/findings.js';
+import { lastStepObserving, sessionAnalysisOf } from '../../analysis/sessions/log.js';
+import { followSessions } from '../../analysis/sessions/required-writes.js';
+import { checkStore, isStoreHistory } from '../../analysis/stores/check.js';
+import { type Checker, type Findings, safetyRules } from '../../core/checker.js';
+import { step } from '../../core/findings.js';
+
+/**
+ * Monotonic reads (Terry et al. 1994): once a session has observed a write, all its later reads must contain that
+ * write. A write's result counts as an observation of the state that it was applied to. Whether that state contains
+ * the session's earlier writes and observations is left to monotonic-writes and writes-follow-reads.
+ */
+export const monotonicReads: Checker = {
+  name: 'monotonic-reads',
+  says: 'once a client has observed a write, its later reads in the same session contain that write, at any node',
+  rules: safetyRules({ 'went-back': 'a read contains every write that an earlier read in the same session contained' }),
+  needs: { pairs: 'a client that reads twice' },
+  evidence: 'results list the writes that they reflect in `seen`',
+  check,
+};
+
+function check(history: History): Findings {
+  if (isStoreHistory(history)) return checkStore(history, monotonicReads);
+  if (isOpenBank(history.header)) {
+    const rules = { read: 'went-back' };
+    return checkBankFreshness(history, { scope: 'session', after: ['read'], rules, counter: 'pairs' });
+  }
+  const log = sessionAnalysisOf(history);
+  const { end } = log.operations;
+  const findings = createSessionFindings(log);
+  const coverage = followSessions(log, 'observed', 'reads', (read, missing) => {
+    findings.reportMissing('went-back', read, missing, () => {
+      const { name, row } = describeSessionWrite(log, missing, read);
+      const client = sessionClientOf(log, read);
+      const before = lastStepObserving(log, read, missing);
+      const [earlier, later] = [before, read].map(
+        (one) => `${formatSessionResult(log, one)} at ${sessionNodeOf(log, one)}`,
+      );
+      return [
+        `${client} observed ${earlier}, and later ${later}. The later state is missing ${name}, which the earlier one contained.`,
+        step(`${name} is applied`, row),
+        step(`${client} observes ${earlier}, which contains ${name}`, end[before.operation]),
+        step(`${client} observes ${later}, which does not contain ${name}`, end[read.operation]),
+      ];
+    });
+  });
+  findings.markUnclear('went-back', coverage.unclear);
+  return findings.done(coverage);
+}

@@ -1,0 +1,26 @@
+import { checkLedgerCausality, isLedgerOfBalances } from '../../analysis/open-bank/causality/check.js';
+import { checkSessionWriteOrder, ELSEWHERE_RULE, ORDER_RULE } from '../../analysis/sessions/write-order.js';
+import { checkStore, isStoreHistory } from '../../analysis/stores/check.js';
+import { type Checker, safetyRules } from '../../core/checker.js';
+
+/**
+ * Monotonic writes (Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", 1994): if one write
+ * precedes another in a session, every state that contains the second must contain the first, even if their accounts
+ * differ.
+ */
+export const monotonicWrites: Checker = {
+  name: 'monotonic-writes',
+  says: "every state that contains a session's write also contains that session's earlier writes",
+  rules: safetyRules({
+    [ORDER_RULE]: 'a write is applied only to a state that contains the earlier writes of its session',
+    [ELSEWHERE_RULE]:
+      'no observed state contains a write without the earlier writes of its session, including writes to other accounts',
+  }),
+  needs: { pairs: 'a client that writes twice' },
+  evidence: 'results list the writes that they reflect in `seen`',
+  check(history) {
+    if (isStoreHistory(history)) return checkStore(history, monotonicWrites);
+    if (isLedgerOfBalances(history)) return checkLedgerCausality(history, 'monotonic-writes');
+    return checkSessionWriteOrder(history, 'own');
+  },
+};

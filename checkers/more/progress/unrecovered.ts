@@ -1,0 +1,48 @@
+import { pluralize } from '../../../src/support/pluralize.js';
+import { addressedNodeOf } from '../../analysis/asked-members.js';
+import { nodeAt } from '../../analysis/incarnations.js';
+import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
+import { type LastingOutage, lastingOutagesOf } from '../../analysis/recovery.js';
+import { describeCalm, faultImpactOf } from '../../core/exercise/faults.js';
+import { type FindingsBuilder, step } from '../../core/findings.js';
+import { formatWait } from '../../diagnosis/gave-up.js';
+
+/** Reports the outages that outlasted `limits.patience`. Without that limit, nothing says how long a recovery may take. */
+export function checkRecovery(findings: FindingsBuilder, needsEveryNode: boolean): void {
+  if (findings.history.header.patience === undefined) return;
+  for (const outage of lastingOutagesOf(findings.history)) {
+    const { outlastsPatience, mayBeDeclined, silentNode } = outage;
+    const isRequired = silentNode === undefined ? !mayBeDeclined : needsEveryNode;
+    if (isRequired && outlastsPatience) report(findings, outage);
+  }
+}
+
+function report({ history, violation }: FindingsBuilder, outage: LastingOutage): void {
+  const { name, silentNode, since, lastSuccess, attempts } = outage;
+  const { invoke, end, ending, args } = clientOperationsOf(history);
+  const { lastEnd } = faultImpactOf(history);
+  const first = attempts[0];
+  const last = attempts.at(-1)!;
+  const what =
+    silentNode === undefined ? `no node serves "${name}" any more` : `${silentNode} does not reply to "${name}"`;
+  const length = formatWait(history.time[end[last]] - history.time[since]);
+  const describe = (i: number) => `${nodeAt(history, invoke[i])}'s "${name}" at ${addressedNodeOf(history, invoke[i])}`;
+  const failure = (i: number, verb: string) =>
+    step(`${describe(i)} ${verb}: ${history.why(end[i])}`, invoke[i], end[i]);
+  const before = [
+    ...(lastSuccess === undefined ? [] : [{ text: `${describe(lastSuccess)} is answered`, row: end[lastSuccess] }]),
+    { text: 'the last fault is over', row: lastEnd },
+  ].sort((a, b) => a.row - b.row);
+  const isServed = ending.some((one, i) => one === ENDED_OK && args(i).do === name);
+  const mayBeFollower = silentNode !== undefined && lastSuccess === undefined && isServed;
+  const advice = mayBeFollower
+    ? 'It has never replied to one, but another node has. If a node may ignore requests, add "progress: {everyNode: false}" to the checks'
+    : 'If recovery may take longer, raise limits.patience';
+  violation(
+    'unrecovered',
+    `${what}. ${pluralize(attempts.length, 'attempt')} failed in ${length} ${describeCalm(history)}. ${advice}.`,
+    ...before.map(({ text, row }) => step(text, row)),
+    failure(first, 'fails'),
+    failure(last, 'still fails'),
+  );
+}

@@ -1,0 +1,127 @@
+import { isFinalAnswerCode, isUnavailableCode } from '../../../src/history/error-codes.js';
+import type { History } from '../../../src/history/history.js';
+import { traitsOf } from '../../../src/history/traits.js';
+import { isUpdateIn } from '../../../src/history/updates.js';
+import { getOrCreate } from '../../../src/support/collections.js';
+import { pluralize } from '../../../src/support/pluralize.js';
+import { faultLookupOf } from '../../analysis/fault-lookup.js';
+import { nodeAt, runMilestonesOf } from '../../analysis/incarnations.js';
+import { DECLINED, operationEffectsOf } from '../../analysis/operation-effects.js';
+import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../../analysis/operations.js';
+import { lastRepliesOf } from '../../analysis/replies.js';
+import { type Checker, type Findings, livenessRules } from '../../core/checker.js';
+import { faultImpactOf } from '../../core/exercise/faults.js';
+import { createFindings, step } from '../../core/findings.js';
+
+/** Jepsen's `stats` checker. Without it, a node that rejects every write would be trivially consistent. */
+export const stats: Checker = {
+  name: 'stats',
+  says: 'every kind of operation succeeds at least once',
+  rules: livenessRules({ 'never-succeeded': 'every kind of operation that clients complete succeeds at least once' }),
+  needs: { operations: 'a client operation' },
+  check,
+};
+
+/**
+ * A correct store rejects most compare-and-sets, and all of them until something is written. Fewer rejections in a row than
+ * this may be chance, so they are left to the account of what the run exercised.
+ */
+const MIN_FAILED_COMPARISONS = 50;
+/** A search has thousands of runs, so it meets rarer coincidences. Its scenarios have `limits.patience`. */
+const MIN_FAILED_COMPARISONS_IN_SEARCH = 200;
+
+/**
+ * A node may fail an operation during a fault, and for a while after it, as during an election. Once faults have hit, a kind
+ * of operation must therefore have failed this often outside them.
+ */
+const MIN_UNDISTURBED_FAILURES = 10;
+
+function check(history: History): Findings {
+  const findings = createFindings(history);
+  const { count, invoke, end, ending, args, isHarness } = clientOperationsOf(history);
+  const effects = operationEffectsOf(history);
+  const kinds = new Map<
+    string,
+    { attempts: number; ok: number; declined: number; undisturbed: number; unexplained: number; last: number }
+  >();
+  const isDisturbed = faultLookupOf(history);
+  let operations = 0;
+  for (let i = 0; i < count; i++) {
+    if (isHarness(i) || end[i] < 0) continue;
+    const kind = getOrCreate(kinds, String(args(i).do), () => ({
+      attempts: 0,
+      ok: 0,
+      declined: 0,
+      undisturbed: 0,
+      unexplained: 0,
+      last: i,
+    }));
+    operations++;
+    kind.attempts++;
+    kind.ok += Number(ending[i] === ENDED_OK);
+    kind.declined += Number(effects[i] === DECLINED);
+    const isUndisturbed = !isDisturbed(invoke[i], end[i]);
+    kind.undisturbed += Number(isUndisturbed);
+    kind.unexplained += Number(isUndisturbed && effects[i] !== DECLINED);
+    kind.last = i;
+  }
+  const { unsettled } = runMilestonesOf(history);
+  const mayBeAdapter =
+    traitsOf(history.header.spec).hasAdapterErrors && unsettled >= 0 && history.why(unsettled) !== '';
+  const hasWritten = (kinds.get('write')?.ok ?? 0) > 0;
+  for (const [name, { attempts, ok, declined, undisturbed, unexplained, last }] of kinds) {
+    const mayDeclineByChance = declined < MIN_FAILED_COMPARISONS || !hasWritten;
+    if (ok > 0 || (declined === attempts && mayDeclineByChance)) continue;
+    if (history.header.patience !== undefined && declined > 0 && declined < MIN_FAILED_COMPARISONS_IN_SEARCH) continue;
+    const failures = mayDeclineByChance ? unexplained : undisturbed;
+    if (declined < attempts && failures < MIN_UNDISTURBED_FAILURES && isDisturbed(-1, end[last])) {
+      findings.unjudged('never-succeeded', 'vacuous', `"${name}" never succeeded, but faults may be the cause`);
+      continue;
+    }
+    if (declined < attempts && isWithinPatience(history, last)) {
+      findings.unjudged('never-succeeded', 'vacuous', `"${name}" never succeeded, but the system may only be slow`);
+      continue;
+    }
+    if (mayDeclineByChance && declined + countRefusalsByFollowers(history, name) === attempts) {
+      findings.unjudged('never-succeeded', 'vacuous', `"${name}" never succeeded, but followers may have refused it`);
+      continue;
+    }
+    if (mayBeAdapter) {
+      findings.unjudged('never-succeeded', 'incomplete-history', `"${name}" never succeeded, but the run was aborted`);
+      continue;
+    }
+    const why = history.why(end[last]) || 'no reason recorded';
+    findings.violation(
+      'never-succeeded',
+      `"${name}" never succeeded in ${pluralize(attempts, 'attempt')}. The last one ended with: ${why}`,
+      step(`${nodeAt(history, invoke[last])} makes the last attempt`, invoke[last], end[last]),
+    );
+  }
+  return findings.done({ operations });
+}
+
+/** A node that serves no update and says that it is unavailable may be a follower, unless all nodes do that. */
+function countRefusalsByFollowers(history: History, name: string): number {
+  const { count, at, end, ending, args, isHarness } = clientOperationsOf(history);
+  const effects = operationEffectsOf(history);
+  const replies = lastRepliesOf(history);
+  const addressed = Array.from({ length: count }, (_, i) => i).filter((i) => !isHarness(i) && at[i] >= 0);
+  const served = addressed.filter((i) => ending[i] === ENDED_OK || effects[i] === DECLINED);
+  const leaders = new Set(served.filter((i) => isUpdateIn(history.header.spec, args(i))).map((i) => at[i]));
+  const refused = addressed.filter((i) => {
+    const reply = ending[i] === ENDED_FAIL && !leaders.has(at[i]) ? replies.get(end[i]) : undefined;
+    return reply !== undefined && isUnavailableCode(history.body(reply.row).code);
+  });
+  if (new Set(refused.map((i) => at[i])).size === history.header.nodes.length) return 0;
+  return refused.filter((i) => args(i).do === name).length;
+}
+
+/** Whether an operation failed in a way that more time may cure, before `limits.patience` had passed since the last fault. */
+function isWithinPatience(history: History, operation: number): boolean {
+  const { time, header } = history;
+  if (header.patience === undefined) return false;
+  const row = clientOperationsOf(history).end[operation];
+  const reply = lastRepliesOf(history).get(row);
+  if (reply !== undefined && isFinalAnswerCode(history.body(reply.row).code)) return false;
+  return time[row] - time[Math.max(0, faultImpactOf(history).lastEnd)] < header.patience;
+}

@@ -1,0 +1,24 @@
+import { checkLedgerCausality, isLedgerOfBalances } from '../../analysis/open-bank/causality/check.js';
+import { checkSessionWriteOrder, ELSEWHERE_RULE, ORDER_RULE } from '../../analysis/sessions/write-order.js';
+import { checkStore, isStoreHistory } from '../../analysis/stores/check.js';
+import { type Checker, safetyRules } from '../../core/checker.js';
+
+/**
+ * Writes follow reads (Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", 1994): if a session
+ * writes after a read, every state that contains the write must also contain the writes that the read observed.
+ */
+export const writesFollowReads: Checker = {
+  name: 'writes-follow-reads',
+  says: "every state that contains a session's write also contains the writes that the session had observed before it",
+  rules: safetyRules({
+    [ORDER_RULE]: 'a write is applied only to a state that contains all writes that its session had observed',
+    [ELSEWHERE_RULE]: 'no observed state contains a write without the writes that its session had observed before it',
+  }),
+  needs: { pairs: 'a client that writes after it has read' },
+  evidence: 'results list the writes that they reflect in `seen`',
+  check(history) {
+    if (isStoreHistory(history)) return checkStore(history, writesFollowReads);
+    if (isLedgerOfBalances(history)) return checkLedgerCausality(history, 'writes-follow-reads');
+    return checkSessionWriteOrder(history, 'observed');
+  },
+};

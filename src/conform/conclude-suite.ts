@@ -1,0 +1,164 @@
+/**
+ * Decides the exit code of `conform`. No other stage does.
+ *
+ * Without a baseline, the code is the worst of the runs, of the generated search, and of what the suite must meet as a whole.
+ * For example, if every run passes but the steps of the operation "book" are unknown, the suite is undecided.
+ *
+ * A baseline is a file of known failures. What it lists is left out of that code, and everything else counts as it does without one.
+ */
+
+import { listOpenInSuite } from '../../checkers/core/obligations/many-runs.js';
+import { decide, type Obligation, obligate, sortObligations } from '../../checkers/core/obligations/obligation.js';
+import { EXIT, exitCodeOf, worstExitCode } from '../app/exit-code.js';
+import { asPathArgument } from '../app/options/command-line.js';
+import { formatOptions, type RunRequest } from '../app/options/run-request.js';
+import type { System } from '../banks/system/system.js';
+import type { ShrunkFile } from '../features/search/shrink/scenario-file.js';
+import { completedSearchOf } from '../features/search/suite/generated-search.js';
+import { escapeTerminal } from '../report/escape.js';
+import type { Report } from '../report/report.js';
+import {
+  type BaselineResult,
+  compareWithBaseline,
+  isSelection,
+  type SuiteEvidence,
+  updateBaseline,
+} from './baseline/apply-baseline.js';
+import { chooseRunToFix, formatSearchConclusion } from './conclusion.js';
+import type { ConformanceResults } from './conform-hooks.js';
+import type { PlannedSuite } from './plan-suite.js';
+import { isInconclusive } from './report/conformance-run.js';
+import type { FinishedSuite } from './run-suite.js';
+import { reportOnStop, reportOnSuite } from './suite-report.js';
+
+/** A suite whose runs have ended, with the request that led to it. */
+export interface TestedSuite extends FinishedSuite {
+  nameOrPath: string;
+  system: System;
+  request: RunRequest;
+  suite: PlannedSuite;
+}
+
+export interface SuiteVerdict {
+  code: number;
+  /** The results of the runs, with `suiteReport` and `isExcused` added. */
+  results: ConformanceResults;
+  /** The lines that say what the baseline excuses, or whether it was written. */
+  baselineNotes: string;
+  /** The text that says what to fix next, if that is not a run of the suite. */
+  advice: string | undefined;
+  /** What to fix next: a run, or else an explanation. */
+  toFix: Report | string | undefined;
+}
+
+const STEPS_KNOWN = obligate('search', 'the steps of every operation are known', 'operations');
+
+/** Writes the baseline file if that is requested. `program` begins the commands that reports suggest. */
+export function concludeSuite(tested: TestedSuite, program: Report['program']): SuiteVerdict {
+  const { suite, guard } = tested;
+  const { runs, summary, interrupted } = tested.results;
+  const command = { program, again: formatConformArguments(tested) };
+  const whyStepsUnknown = escapeTerminal(suite.plan.derived?.whyUnknown ?? '');
+  const stepsUnknown = whyStepsUnknown !== '' && doUnknownStepsCount(tested) ? [STEPS_KNOWN.open(whyStepsUnknown)] : [];
+  const ofSuite = [...stepsUnknown, ...listUndecidedChecks(tested)];
+  const evidence = {
+    runs,
+    search: completedSearchOf(tested.results.search),
+    obligations: [...tested.obligations, ...ofSuite],
+  };
+
+  const baseline = applyBaseline(tested, evidence);
+  const { isExcused, notes: baselineNotes = '', obligations = evidence.obligations } = baseline ?? {};
+  const search = baseline?.isSearchExcused ? undefined : evidence.search;
+  const searchFailure = search?.failures.find((report) => !isExcused?.(report));
+  const lacking = ofSuite.find((one) => obligations.includes(one));
+  const searchOutcome = searchFailure ? undefined : search?.report.outcome;
+  let suiteReport = reportOnSuite({ system: summary.system, obligations, search: searchOutcome, interrupted }, command);
+
+  const code = worstExitCode([
+    baseline?.code ?? worstExitCode([...tested.codes, search?.code ?? EXIT.asExpected]),
+    suiteReport === undefined ? EXIT.asExpected : exitCodeOf(suiteReport),
+    // A baseline may list the run at which the suite has stopped, but not the scenarios after it.
+    guard.stopReason() === 'nondeterministic' || (baseline && hasStoppedEarly(tested)) ? EXIT.broken : EXIT.asExpected,
+  ]);
+
+  // Every exit code but 0 needs a report that explains it.
+  const hasFailingRun = runs.some(({ report }) => exitCodeOf(report) !== EXIT.asExpected && !isExcused?.(report));
+  if (code !== EXIT.asExpected && !hasFailingRun && searchFailure === undefined)
+    suiteReport ??= reportOnStop(summary.system, guard.explain() ?? baselineNotes.trim(), command);
+
+  const searchAdvice =
+    formatSearchConclusion(search) ??
+    (lacking && !interrupted ? `Fix next: no scenario failed, but ${lacking.why}` : undefined);
+  const searchFix = searchAdvice === undefined || interrupted ? undefined : (searchFailure ?? searchAdvice);
+  return {
+    code,
+    results: { ...tested.results, suiteReport, ...(isExcused && { isExcused }) },
+    baselineNotes,
+    advice: guard.explain() ?? searchAdvice,
+    toFix: guard.explain() ?? searchFix ?? chooseRunToFix(runs, isExcused)?.report,
+  };
+}
+
+/** Returns the final exit code. Shrinking comes after the verdict is printed, and the user may interrupt that too. */
+export function concludeAfterShrinking({ code, results }: SuiteVerdict, shrunk: readonly ShrunkFile[]): number {
+  return results.interrupted || shrunk.some((file) => 'interrupted' in file) ? EXIT.interrupted : code;
+}
+
+function formatConformArguments({ nameOrPath, request: { flags } }: TestedSuite): string[] {
+  return [
+    'conform',
+    asPathArgument(nameOrPath),
+    ...formatOptions(flags, ['sim', 'config', 'seeds']),
+    ...formatOptions(flags),
+  ];
+}
+
+/** A check that the system file lists must decide somewhere in a whole suite. That is reported if no run shows another problem. */
+function listUndecidedChecks(tested: TestedSuite): Obligation[] {
+  const { runs, summary, search, interrupted } = tested.results;
+  if (isSelection(summary) || interrupted || exitCodeOfRuns(tested) !== EXIT.asExpected) return [];
+  const ofSearch = completedSearchOf(search)?.report.outcome.obligations ?? [];
+  const open = listOpenInSuite([...runs.flatMap(({ report }) => report.obligations ?? []), ...ofSearch]);
+  return open.map((one) => ({ ...one, why: escapeTerminal(one.why!) }));
+}
+
+/** Unknown steps are reported only if the user has asked for the whole suite, and no run shows a more specific problem. */
+function doUnknownStepsCount(tested: TestedSuite): boolean {
+  const { suite } = tested;
+  const { runs, summary } = tested.results;
+  if (isSelection(summary)) return false;
+  const worstRunCode = exitCodeOfRuns(tested);
+  if (worstRunCode === EXIT.asExpected) return true;
+  // A diagnostic suite has one scenario, which should show why no trials could be derived. If it runs without a problem, it is
+  // undecided only because it has no safety check, and that advice would mislead.
+  return (
+    suite.plan.derived?.isDiagnostic === true &&
+    worstRunCode === EXIT.undecided &&
+    runs.every(({ report }) => decide(sortObligations(report.obligations ?? [])).reason?.kind === 'safety')
+  );
+}
+
+/** Returns the exit code of the scenarios alone, without the failures that a baseline lists or is about to list. */
+export function exitCodeOfRuns({ suite, codes, results: { runs, summary } }: TestedSuite): number {
+  if (suite.baseline !== undefined) return compareWithBaseline(suite.baseline, { runs }).code;
+  const hasAllResults = !runs.some(isInconclusive) && summary.notRun.every(({ reason }) => reason !== 'fail-fast');
+  return suite.outdatedBaseline !== undefined && hasAllResults ? EXIT.asExpected : worstExitCode(codes);
+}
+
+function hasStoppedEarly({ guard, results: { summary } }: TestedSuite): boolean {
+  const isCutShort = summary.notRun.some(({ reason }) => ['not-started', 'flood', 'workers'].includes(reason));
+  return isCutShort || guard.stopReason() !== undefined;
+}
+
+/** Compares the suite with the baseline, or updates the file. Returns undefined without `--baseline`. */
+function applyBaseline(tested: TestedSuite, evidence: SuiteEvidence): BaselineResult | undefined {
+  const { request, suite, results } = tested;
+  if (suite.outdatedBaseline === undefined) return suite.baseline && compareWithBaseline(suite.baseline, evidence);
+  return updateBaseline(request.baseline!, suite.outdatedBaseline, evidence, {
+    scenarios: suite.plan.scenarios.map(({ name }) => name),
+    notRun: results.summary.notRun,
+    interrupted: results.interrupted,
+    hasStopped: hasStoppedEarly(tested),
+  });
+}

@@ -1,0 +1,163 @@
+/** The last lines that `conform` prints: the results, and the one thing to fix next. */
+
+import { isLikelyRootCause, violationsInReportOrder } from '../../checkers/core/violation-order.js';
+import { EXIT } from '../app/exit-code.js';
+import { formatExploreReport } from '../features/search/session/explore-report.js';
+import type { CompletedSearch, ConformanceSearch } from '../features/search/suite/generated-search.js';
+import { formatComparison, formatWaiverChoices } from '../features/services/report/comparison-lines.js';
+import type { ExcuseTest } from '../report/ci/junit.js';
+import { escapeTerminal, quoteShellWord } from '../report/escape.js';
+import { isExplainedByTraffic } from '../report/explanation/step.js';
+import { deriveReportOutcome } from '../report/outcome.js';
+import { formatUnmetExpectation, rerunCommandOf } from '../report/report.js';
+import { formatFailureScreen } from '../report/terminal/failure-screen.js';
+import type { TextLayout } from '../report/terminal/layout.js';
+import { PLAIN_LAYOUT, wrapText } from '../report/terminal/layout.js';
+import { firstViolationPerRule } from '../report/violations.js';
+import { splitMessageLines } from '../support/plain-text.js';
+import { pluralize } from '../support/pluralize.js';
+import { type ConformanceRun, isInconclusive, scenarioNameOf } from './report/conformance-run.js';
+import { hasFailed, quoteRequirement } from './report/render-requirements.js';
+import { formatSummaryText } from './report/render-summary.js';
+import { findOwnerOfRule, type RequirementResult } from './report/requirements.js';
+import type { ConformanceSummary } from './report/summary.js';
+import { formatConformanceTable } from './report/table.js';
+
+/** Formats the table of failures, if there are any, what was and was not tested, and the generated search. */
+export function formatConformanceResults(
+  {
+    runs,
+    summary,
+    search,
+  }: { runs: readonly ConformanceRun[]; summary: ConformanceSummary; search?: ConformanceSearch | undefined },
+  layout: TextLayout,
+): string {
+  // A suite that only compares needs no table, because the summary lists its findings and says why scenarios are undecided.
+  const hasOtherFailure = runs.some(({ report }) =>
+    report.checks.some(({ checker, verdict }) => verdict === 'fail' && checker !== 'compare'),
+  );
+  const table = summary.comparison?.isWholeSuite && !hasOtherFailure ? '' : formatConformanceTable(runs, layout);
+  return `${table === '' ? '' : `${table}\n`}${formatSummaryText(summary, layout)}${formatSearch(search, layout)}`;
+}
+
+function formatSearch(search: ConformanceSearch | undefined, layout: TextLayout): string {
+  if (search === undefined) return '';
+  if ('report' in search) return `\nGenerated search:\n${formatExploreReport(search.report, layout)}`;
+  return `\n${wrapText('', 2, `No generated search ran: ${search.problem}`, layout, 0).join('\n')}\n`;
+}
+
+/** Returns the conclusion if the generated search did not pass. It runs only if no scenario has a new failure. */
+export function formatSearchConclusion(search: CompletedSearch | undefined): string | undefined {
+  if (search === undefined || search.code === EXIT.asExpected) return undefined;
+  if (search.code === EXIT.interrupted) return 'Interrupted during the generated search.';
+  const { kind, because } = search.report.outcome;
+  const result = kind === 'undecided' ? 'is undecided' : 'failed';
+  return escapeTerminal(`Fix next: no scenario failed, but the generated search ${result} (${because}).`);
+}
+
+/** Returns true if the run by itself makes `conform` fail. A run that is merely undecided or a known failure does not. */
+export function failsConformance(run: ConformanceRun, isExcused: ExcuseTest | undefined): boolean {
+  if (isInconclusive(run)) return true;
+  if (isExcused?.(run.report)) return false;
+  return !run.report.asExpected && deriveReportOutcome(run.report).kind !== 'unknown';
+}
+
+/** Returns the easiest run that makes the test fail, or else the easiest one that did not pass. */
+export function chooseRunToFix(
+  runs: readonly ConformanceRun[],
+  isExcused: ExcuseTest | undefined,
+): ConformanceRun | undefined {
+  const unpassed = runs.filter(({ report, interrupted }) => !report.asExpected && interrupted !== true);
+  return (
+    unpassed.find((run) => failsConformance(run, isExcused)) ??
+    unpassed.find(({ report }) => !isExcused?.(report)) ??
+    unpassed.find((run) => failsConformance(run, undefined)) ??
+    unpassed[0]
+  );
+}
+
+/** Suggests one thing to fix, with its traffic if `layout` is given. If there is none, claims success only for what ran. */
+export function formatConformanceConclusion(
+  runs: readonly ConformanceRun[],
+  suiteSummary: ConformanceSummary,
+  isExcused: ExcuseTest | undefined,
+  program: readonly string[],
+  layout?: TextLayout,
+): string {
+  const first = chooseRunToFix(runs, isExcused);
+  if (first === undefined) return formatSuccess(suiteSummary);
+  const { host, derived } = suiteSummary;
+  const { history, checks, broken, showFlags = [] } = first.report;
+  const hasViolation = checks.some(({ violations }) => violations.length > 0);
+  const showCommand = [...program, 'show', history ?? '', ...(hasViolation ? ['--violation', '1', ...showFlags] : [])]
+    .map(quoteShellWord)
+    .join(' ');
+  const { kind, summary } = deriveReportOutcome(first.report);
+  const commands = [
+    ...(history === undefined ? [] : [showCommand]),
+    ...(host === 'sim' || first.report.findingFile ? [rerunCommandOf(first.report)] : []),
+  ];
+  // The title of a derived scenario names the fault and its place.
+  const isDerived = derived?.scenarios.includes(scenarioNameOf(first.report.file!));
+  const title = isDerived ? [`Scenario ${first.number}: ${first.report.scenario}`] : [];
+  // This has the hint for a node that was started with the wrong transport.
+  const cause =
+    kind === 'fail' && broken !== undefined ? splitMessageLines(`The run could not complete: ${broken}`) : [];
+  const head = [
+    ...splitMessageLines(`Fix next: ${summary}`),
+    ...cause,
+    ...title,
+    ...quoteRequirementOf(first, suiteSummary),
+  ].map(escapeTerminal);
+  const steps = first.report.explanations?.[0]?.steps ?? [];
+  const violation = firstViolationPerRule(checks)[0]?.violation;
+  if (violation?.details?.kind === 'comparison') {
+    const screenLayout = layout ?? PLAIN_LAYOUT;
+    const tail = [...formatWaiverChoices(violation), ...commands];
+    return formatFailureScreen(
+      { head: [...head, ...formatComparison(violation, screenLayout)], steps, tail },
+      screenLayout,
+    ).trimEnd();
+  }
+  if (layout === undefined || !isExplainedByTraffic(steps)) return [...head, ...commands].join('\n');
+  return formatFailureScreen({ head, steps, tail: commands }, layout).trimEnd();
+}
+
+/**
+ * Quotes the requirement that explains a failed run best: that of its first unmet step, of its first violation, or of a later step.
+ * Failing those, it quotes one that the scenario has broken, or else the only suspected one.
+ */
+function quoteRequirementOf({ report }: ConformanceRun, { requirements = [] }: ConformanceSummary): string[] {
+  const quote = (one: RequirementResult) => [`Requirement ${quoteRequirement(one)}`, one.link];
+  const failed = requirements.filter(({ failedIn }) => failedIn?.includes(scenarioNameOf(report.file ?? '')));
+  const rule = violationsInReportOrder(report.checks)[0]?.name ?? '';
+  const owner = findOwnerOfRule(failed, rule);
+  // A node that exits or never replies fails a step, whatever that step is about.
+  if (owner !== undefined && (isLikelyRootCause(rule) || rule === 'progress/unanswered')) return quote(owner);
+  const step = report.unmet.find(({ requirement }) => requirement !== undefined);
+  const named = requirements.filter(hasFailed).find(({ name }) => name === step?.requirement);
+  const isFirst = step === report.unmet[0];
+  if (step !== undefined && named !== undefined && (isFirst || owner === undefined)) {
+    // The quote makes sense only beside its step.
+    const isInSummary = isFirst && deriveReportOutcome(report).kind === 'missed';
+    return [
+      ...(isInSummary ? [] : splitMessageLines(`Also: ${formatUnmetExpectation(report, step)}`)),
+      ...quote(named),
+    ];
+  }
+  const onlyCandidate = failed.length === 1 ? failed[0] : undefined;
+  const best = owner ?? failed.find(({ status }) => status === 'broken') ?? onlyCandidate;
+  return best === undefined ? [] : quote(best);
+}
+
+function formatSuccess({ scenarios, notRun, notSupported }: ConformanceSummary): string {
+  const { passed, started, warned = 0 } = scenarios;
+  if (passed + warned < started || notRun.some(({ reason }) => reason === 'interrupted'))
+    return 'Interrupted before all scenarios had run.';
+  if (notSupported !== undefined && notRun.every(({ reason }) => reason === 'unsupported-feature'))
+    return `All required scenarios passed. Not supported: ${notSupported.join(', ')}.`;
+  if (warned > 0) return `No scenario failed. ${pluralize(warned, 'scenario')} gave a warning.`;
+  return notRun.length === 0
+    ? 'All scenarios passed.'
+    : `All scenarios that ran passed (${scenarios.passed} of ${scenarios.total}).`;
+}

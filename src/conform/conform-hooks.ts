@@ -1,0 +1,54 @@
+import type { RunExecutor } from '../app/run/execute-runs.js';
+import type { PlannedRun } from '../app/run/plan-runs.js';
+import type { ShrinkObserver } from '../features/search/session/shrink-failures.js';
+import type { ConformanceSearch } from '../features/search/suite/generated-search.js';
+import type { ShownOperation } from '../features/services/conform/operation-table.js';
+import type { History } from '../history/history.js';
+import type { ExcuseTest, SkippedSuite } from '../report/ci/junit.js';
+import type { Report } from '../report/report.js';
+import type { TextLayout } from '../report/terminal/layout.js';
+import type { ConformanceRun } from './report/conformance-run.js';
+import type { ConformanceSummary } from './report/summary.js';
+import type { MachineCheck } from './simulation-guard.js';
+
+export interface ConformHooks extends ShrinkObserver {
+  /** The layout of the conclusion. */
+  layout?: TextLayout;
+  /** Moves the runs to other machines. Each selected scenario runs on `seeds` consecutive seeds. */
+  distribute?:
+    | ((selected: readonly PlannedRun[], seeds: number) => { execute: RunExecutor; checkMachine: MachineCheck })
+    | undefined;
+  /** Receives what each operation of a service has answered and written. */
+  onOperation?: ((row: ShownOperation) => void) | undefined;
+  /** Called before the first scenario runs. */
+  onPlanned?(): void;
+  /** Receives each run as soon as its verdict is known. `errorText` explains an error that prevented a result. */
+  onVerdict?(run: ConformanceRun, errorText: string | undefined): void;
+  /** Receives the runs in the planned order. */
+  onRun?(run: ConformanceRun, history: History | undefined): void;
+  /** Receives the first run of a scenario that needs an optional feature which the programs lack. */
+  onUnsupported?(run: ConformanceRun, feature: string): void;
+  /** Receives the run at which the generated search failed. */
+  onSearchFailure?(report: Report, history: History | undefined): void;
+  /** Called when all runs have ended. `next` is what the conclusion will say to fix: a run, or else an explanation. */
+  onSummary?(results: ConformanceResults, next: Report | string | undefined): void;
+  /** Called before shrinking, which takes long and may be interrupted. */
+  onConclusion?(text: string): void;
+}
+
+export interface ConformanceResults {
+  runs: ConformanceRun[];
+  plannedRuns: number;
+  summary: ConformanceSummary;
+  /** The scenarios that need an optional feature which the programs lack. */
+  skipped: SkippedSuite[];
+  /** The scenarios that `--only`, `--for` or an interrupt leaves out. */
+  unselected: SkippedSuite[];
+  interrupted: boolean;
+  /** The generated search that followed the scenarios, if one was due. */
+  search?: ConformanceSearch | undefined;
+  /** What keeps the suite from passing, if no run shows it. */
+  suiteReport?: Report | undefined;
+  /** Present if a baseline was read or written. */
+  isExcused?: ExcuseTest | undefined;
+}

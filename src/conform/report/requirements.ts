@@ -1,0 +1,161 @@
+/**
+ * Says of each requirement whether the runs of a suite have confirmed or broken it.
+ *
+ * Two things prove that a requirement is broken: the first unmet step of a run names it, or a violated rule belongs to it. Some
+ * requirements, such as ignoring duplicates, show only in what follows from them. Such a one is *suspected* if every scenario in which
+ * some problem occurs tests it. A requirement passes if all of its scenarios that ran have passed, and one of them checked its rules.
+ */
+
+import { violatedRules } from '../../../checkers/core/expected-verdict.js';
+import { formatFindingId } from '../../../checkers/core/finding-id.js';
+import type { Verdict } from '../../../checkers/core/verdict.js';
+import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
+import type { Requirement } from '../../history/requirement.js';
+import type { Report } from '../../report/report.js';
+import { groupByKey } from '../../support/collections.js';
+import { type RunCoverage, scenarioNameOf } from './conformance-run.js';
+
+export interface PlannedRequirement extends Requirement {
+  /** The names of the scenarios that test it. */
+  scenarios: readonly string[];
+}
+
+export interface RequirementResult
+  extends Pick<PlannedRequirement, 'name' | 'level' | 'sentence' | 'link' | 'rules' | 'scenarios'> {
+  status: 'passed' | 'broken' | 'suspected' | 'not-tested';
+  /** What the first failing run showed, or why it was not tested. Absent if it passed. */
+  why?: string;
+  /** The scenarios in which it is broken or suspected. */
+  failedIn?: string[];
+}
+
+/** What the assessment reads of a run's report. */
+type RunOutcome = Pick<Report, 'file' | 'asExpected' | 'checks' | 'unmet'> &
+  Partial<Pick<Report, 'because'> & Pick<RunCoverage, 'declined'> & { isWarning: boolean }>;
+
+/** A violated rule or an unmet expectation of one run. */
+interface Problem {
+  /** Equal for the same problem in different scenarios. */
+  kind: string;
+  scenario: string;
+  summary: string;
+  /** The requirement that it proves broken. */
+  broken: PlannedRequirement | undefined;
+}
+
+export function assessRequirements(
+  planned: readonly PlannedRequirement[],
+  reports: readonly RunOutcome[],
+): RequirementResult[] {
+  const problems = reports.flatMap((report) => listProblems(planned, report));
+  const kinds = [...groupByKey(problems, ({ kind }) => kind).values()];
+  const byScenario = groupByKey(reports, ({ file }) => scenarioNameOf(file!));
+  return planned.map((requirement) => {
+    const { name, level, sentence, link, scenarios, rules } = requirement;
+    const fields = { name, level, sentence, link, rules, scenarios };
+    const proofs = problems.filter(({ broken }) => broken === requirement);
+    if (proofs.length > 0) return { ...fields, status: 'broken', ...describeProblems(proofs) };
+    const isOnlyInItsScenarios = (same: Problem[]) => same.every(({ scenario }) => scenarios.includes(scenario));
+    // If a requirement has rules, a problem that breaks another requirement is no hint.
+    const isHint = ({ broken }: Problem) => rules.length === 0 || broken === undefined;
+    const hints = kinds.filter(isOnlyInItsScenarios).flat().filter(isHint);
+    const own = scenarios.flatMap((scenario) => byScenario.get(scenario) ?? []);
+    // Only its own expectation can break a `should`. Any other problem in its scenario is no mere warning.
+    const suspects = level === 'should' ? [] : hints;
+    const unexplained = suspects.filter(({ scenario }) => !hasBrokenStep(byScenario.get(scenario)!));
+    if (unexplained.length > 0) return { ...fields, status: 'suspected', ...describeProblems(unexplained) };
+    const why = whyNotTested(requirement, own);
+    return why === undefined ? { ...fields, status: 'passed' } : { ...fields, status: 'not-tested', why };
+  });
+}
+
+/** A step that names a requirement says more than the requirements of its whole scenario. */
+function hasBrokenStep(reports: readonly RunOutcome[]): boolean {
+  return reports.some(({ unmet }) => unmet[0]?.requirement !== undefined);
+}
+
+function listProblems(planned: readonly PlannedRequirement[], report: RunOutcome): Problem[] {
+  if (report.asExpected) return [];
+  const scenario = scenarioNameOf(report.file!);
+  const violations = violationsInReportOrder(report.checks).map(({ name, violation }) => ({
+    kind: name,
+    scenario,
+    summary: violation.summary,
+    broken: findOwnerOfRule(planned, name),
+  }));
+  // A later step may fail only because an earlier one did. But a missed `should` does no harm, so it explains no other failure.
+  const isShould = (step: RunOutcome['unmet'][number]) => expectsShould(planned, step);
+  const unmet = [
+    ...report.unmet.filter((step) => !isShould(step)).slice(0, 1),
+    ...report.unmet.filter(isShould).slice(0, 1),
+  ]
+    .filter((step) => !followsExit(report, step))
+    .map(({ summary, requirement }) => ({
+      kind: scenario,
+      scenario,
+      summary: `${summary}.`,
+      broken: planned.find(({ name }) => name === requirement),
+    }));
+  return [...unmet, ...violations];
+}
+
+/** Whether a node had exited before the step began, which explains any result. */
+export function followsExit(
+  { checks }: Pick<Report, 'checks'>,
+  { events: [first = Infinity] }: RunOutcome['unmet'][number],
+): boolean {
+  return violationsInReportOrder(checks).some(
+    ({ name, violation }) => name === 'protocol/died' && violation.events.every((event) => event < first),
+  );
+}
+
+/** Names an unmet expectation as a baseline does: by its requirement, or else by its position in the scenario. */
+export function unmetFindingOf({ requirement, where }: Report['unmet'][number]): string {
+  return formatFindingId({ rule: 'missed', name: requirement ?? where });
+}
+
+/** Whether an expectation is that of a requirement of the level `should`. */
+export function expectsShould(
+  requirements: readonly Pick<Requirement, 'name' | 'level'>[],
+  { requirement }: Report['unmet'][number],
+): boolean {
+  return requirements.some(({ name, level }) => name === requirement && level === 'should');
+}
+
+/** Returns the requirement that lists a rule, or else the one that lists its checker. */
+export function findOwnerOfRule<One extends Pick<Requirement, 'rules'>>(
+  requirements: readonly One[],
+  rule: string,
+): One | undefined {
+  const find = (name: string) => requirements.find(({ rules }) => rules.includes(name));
+  return find(rule) ?? find(rule.split('/')[0]);
+}
+
+function describeProblems(problems: readonly Problem[]): Pick<RequirementResult, 'why' | 'failedIn'> {
+  return { why: problems[0].summary, failedIn: [...new Set(problems.map(({ scenario }) => scenario))] };
+}
+
+function whyNotTested({ name, whyUntested, rules }: Requirement, own: readonly RunOutcome[]): string | undefined {
+  if (whyUntested !== undefined) return whyUntested;
+  if (own.length === 0) return 'no matching scenario ran';
+  const unpassed = own.filter(({ asExpected }) => !asExpected);
+  const broken = unpassed.filter(({ checks, unmet }) => unmet.length > 0 || violatedRules(checks).length > 0);
+  if (broken.length > 0)
+    return `a matching scenario ${broken.every(({ isWarning }) => isWarning) ? 'gave a warning' : 'failed'}`;
+  if (unpassed.length > 0) return `${scenarioNameOf(unpassed[0].file!)} is undecided (${unpassed[0].because})`;
+  const declined = own.flatMap((run) => run.declined ?? []).find(({ requirement }) => requirement === name);
+  if (declined !== undefined)
+    return `the node answers "${declined.request}" with error 10 (not supported), which is allowed`;
+  const wasChecked = (rule: string) => own.some(({ checks }) => checks.some((check) => hasChecked(check, rule)));
+  return rules.length === 0 || rules.some(wasChecked) ? undefined : 'no run could check the rules';
+}
+
+/** `name` is a rule as `checker/rule`, or a whole checker. */
+function hasChecked({ checker, verdict, reason, coverage: { unjudged } }: Verdict, name: string): boolean {
+  const [wanted, rule] = name.split('/');
+  if (checker !== wanted) return false;
+  if (rule === undefined) return verdict === 'pass';
+  // An unknown verdict that names no rule applies to all of them.
+  const hasCheckedSome = verdict === 'pass' || (reason !== 'vacuous' && unjudged.length > 0);
+  return hasCheckedSome && unjudged.every((one) => one.rule !== rule);
+}

@@ -1,0 +1,300 @@
+import {
+  isDefect,
+  isNote,
+  type ObligationKind,
+  sortObligations,
+} from '../../../checkers/core/obligations/obligation.js';
+import type { Verdict } from '../../../checkers/core/verdict.js';
+import { findComparisonFinding } from '../../features/services/compare/findings/explain-finding.js';
+import {
+  type ComparisonPlan,
+  type ComparisonSummary,
+  summarizeComparison,
+} from '../../features/services/report/comparison.js';
+import type { SystemSpec } from '../../history/header.js';
+import { groupByKey } from '../../support/collections.js';
+import { pluralize } from '../../support/pluralize.js';
+import { type ConformanceRun, hasOnlyWarning, scenarioNameOf } from './conformance-run.js';
+import { assessRequirements, type PlannedRequirement, type RequirementResult } from './requirements.js';
+import { isNotExercised } from './table.js';
+
+/** Why a scenario did not run, or did not run with every seed. */
+export type SkipReason =
+  | 'first'
+  | 'only'
+  | 'for'
+  | 'fail-fast'
+  | 'interrupted'
+  | 'simulation-only'
+  | 'broker-only'
+  | 'unsupported-fault'
+  | 'untolerated-fault'
+  | 'unsupported-feature'
+  | 'not-started'
+  | 'flood'
+  | 'hang'
+  | 'not-simulable'
+  | 'nondeterministic'
+  | 'workers';
+
+/** A reference scenario. It has a `number`, its column in the table, unless it was `skipped` from the start. */
+export type ConformanceScenario = { name: string } & ({ number: number } | { skipped: SkipReason });
+
+/** What `conform` set out to do. */
+export interface ConformancePlan {
+  system: string;
+  spec: Pick<SystemSpec, 'checks' | 'promises'>;
+  /** Which nodes run the user's program. */
+  userNodes: 'all' | 'first' | 'none';
+  host: 'sim' | 'nats';
+  seeds: number;
+  scenarios: readonly ConformanceScenario[];
+  /** The scenarios that get one seed in place of `seeds`. */
+  oneSeed?: string[];
+  requirements?: readonly PlannedRequirement[];
+  comparison?: ComparisonPlan | undefined;
+  /** The part of `scenarios` that is derived from a system file. `step` identifies the one of `steps` that a scenario breaks. */
+  derived?: {
+    scenarios: readonly { name: string; step?: string }[];
+    seeds: number;
+    steps?: number;
+    whyUnknown?: string | undefined;
+    isDiagnostic?: boolean;
+    /** `alone` if the comparison is the only safety check. */
+    comparison?: string;
+    omissions: string[];
+  };
+}
+
+/** Something that no completed run checked. */
+export interface UntestedItem {
+  name: string;
+  status: 'not-exercised' | 'not-checkable';
+  why: string;
+}
+
+/** What a conformance test covered and what it left out. `--json` prints it as is, under `conformance`. */
+export interface ConformanceSummary
+  extends Pick<ConformancePlan, 'system' | 'userNodes' | 'host' | 'seeds' | 'oneSeed'> {
+  /** The numbers of scenarios in all, of those that started, of those that passed with every seed, and of those that did so except for a warning. */
+  scenarios: { total: number; started: number; passed: number; warned?: number };
+  /** Present if the system's specification names its requirements. */
+  requirements?: RequirementResult[];
+  /** The number of runs that completed. Each is one schedule of messages and faults. */
+  schedules: number;
+  /** The scenarios that miss some or all of their runs. */
+  notRun: { scenario: string; reason: SkipReason; runs: number }[];
+  /** The optional features that the programs do not implement. Absent if there are none. */
+  notSupported?: string[];
+  /** The scenarios in which some runs started but did not complete. */
+  incomplete: { scenario: string; runs: number }[];
+  /** The faults that had no effect in some completed runs of their scenario. */
+  ineffectiveFaults: { scenario: string; fault: string; fired: boolean; runs: number }[];
+  untestedGuarantees: UntestedItem[];
+  /** Checkers that never reached a verdict, and the rules that the other checkers never checked. */
+  untestedChecks: UntestedItem[];
+  /** The exits of members that were no violation, one of each kind. Absent if there are none. */
+  exits?: string[];
+  /** The first run in which a healthy majority stayed without a leader. Absent if there is none. */
+  elections?: string[];
+  /** Present if the suite has trials. */
+  comparison?: ComparisonSummary;
+  /** Present for a system with members. */
+  derived?: {
+    /** The names of the scenarios that were derived from its file. */
+    scenarios: string[];
+    /** The number of runs planned for each of them. */
+    seeds: number;
+    /** How many steps the operations cause, and at how many a fault took effect in a completed run. Absent if the traffic was not seen. */
+    steps?: { total: number; tried: number };
+    /** True if the steps of some operation could not be found. */
+    hasUnknownSteps?: true;
+    /** Sentences on what these scenarios leave out. */
+    omissions: string[];
+  };
+}
+
+/** Returns the number of runs that were planned for a scenario. */
+export function seedsOfScenario({ seeds, oneSeed, derived }: ConformanceSummary, name: string): number {
+  if (oneSeed?.includes(name)) return 1;
+  return derived?.scenarios.includes(name) ? derived.seeds : seeds;
+}
+
+/**
+ * `stoppedBy` is the reason why a planned run did not start. `unsupported` maps the number of a scenario to the optional
+ * feature that it needs and the programs lack.
+ */
+export function summarizeConformance(
+  { system, spec, userNodes, host, seeds, oneSeed, scenarios, requirements = [], derived, comparison }: ConformancePlan,
+  runs: readonly ConformanceRun[],
+  stoppedBy: SkipReason,
+  unsupported: ReadonlyMap<number, string> = new Map(),
+): ConformanceSummary {
+  const reasonFor = (number: number): SkipReason => (unsupported.has(number) ? 'unsupported-feature' : stoppedBy);
+  // A check that no run included would repeat the entry of the guarantee that it checks.
+  const isListedAsGuarantee = (check: string) =>
+    (spec.promises ?? []).some(
+      ({ says, rules }) =>
+        rules.some((rule) => rule.startsWith(`${check}/`)) &&
+        !runs.some(({ coverage }) =>
+          coverage?.properties.some((one) => one.says === says && one.missing === undefined),
+        ),
+    );
+  const isDerived = (name: string) => derived?.scenarios.some((one) => one.name === name) === true;
+  const results = scenarios.map((scenario) => ({
+    scenario: scenario.name,
+    seeds: isDerived(scenario.name) ? derived!.seeds : oneSeed?.includes(scenario.name) ? 1 : seeds,
+    reason: 'skipped' in scenario ? scenario.skipped : reasonFor(scenario.number),
+    own: runs.filter(({ number }) => 'number' in scenario && number === scenario.number),
+  }));
+  const hasPassed = ({ report, coverage }: ConformanceRun) => report.asExpected && coverage !== undefined;
+  const accepted = results.filter(({ own, seeds }) => own.filter(hasPassed).length === seeds);
+  const passed = accepted.filter(({ own }) => !own.some(hasOnlyWarning)).map(({ scenario }) => scenario);
+  const completed = runs.filter(({ coverage }) => coverage !== undefined);
+  const warned = accepted.length - passed.length;
+  const finished = runs.flatMap(({ report, interrupted, coverage, warning }) =>
+    interrupted
+      ? []
+      : {
+          ...(warning ?? report),
+          isWarning: warning !== undefined && report.asExpected,
+          declined: coverage?.declined ?? [],
+        },
+  );
+  const exits = listNotes(completed, 'member-exit');
+  const elections = listNotes(completed, 'election');
+  return {
+    system,
+    userNodes,
+    host,
+    seeds,
+    ...(oneSeed && { oneSeed }),
+    scenarios: {
+      total: scenarios.length,
+      started: results.filter(({ own }) => own.length > 0).length,
+      passed: passed.length,
+      ...(warned > 0 && { warned }),
+    },
+    ...(requirements.length > 0 && { requirements: assessRequirements(requirements, finished) }),
+    schedules: completed.length,
+    notRun: results
+      .map(({ scenario, reason, own, seeds }) => ({ scenario, reason, runs: seeds - own.length }))
+      .filter((entry) => entry.runs > 0),
+    ...(unsupported.size > 0 && { notSupported: [...new Set(unsupported.values())] }),
+    incomplete: results
+      .map(({ scenario, own }) => ({ scenario, runs: own.filter((run) => !run.coverage).length }))
+      .filter((entry) => entry.runs > 0),
+    ineffectiveFaults: results.flatMap(({ scenario, own }) =>
+      isDerived(scenario) ? [] : countIneffectiveFaults(scenario, own),
+    ),
+    untestedGuarantees: (spec.promises ?? []).flatMap(({ says }) => {
+      const assessments = completed.flatMap(({ coverage }) => coverage!.properties.filter((one) => one.says === says));
+      return assessments.some(({ missing }) => missing === undefined)
+        ? []
+        : [
+            toUntestedItem(
+              says,
+              assessments.map(({ missing }) => missing!),
+            ),
+          ];
+    }),
+    untestedChecks: findUntestedChecks(
+      spec.checks.filter((name) => !isListedAsGuarantee(name)),
+      completed,
+    ),
+    ...(exits.length > 0 && { exits }),
+    ...(elections.length > 0 && { elections }),
+    ...(comparison && { comparison: summarizeComparison(comparison, runs, passed) }),
+    ...(derived && { derived: summarizeDerived(derived, completed) }),
+  };
+}
+
+function listNotes(runs: readonly ConformanceRun[], kind: ObligationKind): string[] {
+  const notes = runs.flatMap(({ number, report: { obligations = [] } }) =>
+    obligations.filter((one) => one.kind === kind && isNote(one)).map((one) => ({ ...one, number })),
+  );
+  return Array.from(
+    groupByKey(notes, ({ group }) => group).values(),
+    ([{ number, why }, ...others]) =>
+      `In scenario ${number}${others.length > 0 ? ` and ${pluralize(others.length, 'other run')}` : ''}, ${why}.`,
+  );
+}
+
+function summarizeDerived(
+  { scenarios, seeds, steps, whyUnknown, omissions }: NonNullable<ConformancePlan['derived']>,
+  completed: readonly ConformanceRun[],
+): NonNullable<ConformanceSummary['derived']> {
+  const byName = groupByKey(completed, ({ report }) => scenarioNameOf(report.file!));
+  const ran = scenarios.filter(({ name }) => byName.has(name));
+  const useful = ran.filter(({ name }) => byName.get(name)!.some(hasTestedItsPurpose));
+  const idle = ran.filter((one) => !useful.includes(one)).map(({ name }) => byName.get(name)![0]);
+  const tried = new Set(useful.flatMap(({ step }) => step ?? [])).size;
+  const reasons = Array.from(groupByKey(idle, describeDefect), ([defect, runs]) => {
+    const numbers = runs.map(({ number }) => number).join(', ');
+    return defect === undefined
+      ? `Scenarios whose faults had no effect, or that left nothing to check: ${numbers}.`
+      : `Scenarios that are undecided (${numbers}): ${defect}.`;
+  });
+  return {
+    scenarios: scenarios.map(({ name }) => name),
+    seeds,
+    ...(steps !== undefined && { steps: { total: steps, tried } }),
+    ...(whyUnknown !== undefined && { hasUnknownSteps: true }),
+    omissions: [...omissions, ...reasons],
+  };
+}
+
+function describeDefect({ report: { verdict, obligations = [] } }: ConformanceRun): string | undefined {
+  const defect = verdict === 'unknown' ? sortObligations(obligations).find(isDefect) : undefined;
+  return defect?.group ?? defect?.why;
+}
+
+function hasTestedItsPurpose({ report: { exercise, obligations = [], checks, verdict } }: ConformanceRun): boolean {
+  if (verdict === 'fail' || findComparisonFinding(checks) !== undefined) return true;
+  const { faults = [] } = exercise ?? {};
+  const isChecked = obligations.some(({ kind, state }) => kind === 'safety' && state === 'met');
+  return isChecked && (faults.length === 0 || faults.some(({ touched }) => touched > 0));
+}
+
+function countIneffectiveFaults(scenario: string, runs: readonly ConformanceRun[]) {
+  return (['never', 'idle'] as const).flatMap((kind) => {
+    const faults = runs.flatMap(({ coverage }) => coverage?.faults[kind] ?? []);
+    return [...new Set(faults)].map((fault) => ({
+      scenario,
+      fault,
+      fired: kind === 'idle',
+      runs: faults.filter((other) => other === fault).length,
+    }));
+  });
+}
+
+function findUntestedChecks(defaultChecks: readonly string[], completed: readonly ConformanceRun[]): UntestedItem[] {
+  const verdicts = completed.flatMap(({ report }) => report.checks);
+  return [...new Set([...defaultChecks, ...verdicts.map(({ checker }) => checker)])].flatMap((name) => {
+    const own = verdicts.filter(({ checker }) => checker === name);
+    // A checker that had nothing to check lists no unchecked rules, which must not count as having checked them.
+    const exercised = own.filter((one) => one.verdict !== 'unknown' || (!isNotExercised(one) && !skipsAllRules(one)));
+    if (own.every(({ verdict }) => verdict === 'unknown')) return [toUntestedItem(name, own)];
+    const unchecked = exercised.flatMap(({ coverage }) => coverage.unjudged);
+    return [...new Set(unchecked.map(({ rule }) => rule))]
+      .filter((rule) => exercised.every(({ coverage }) => coverage.unjudged.some((one) => one.rule === rule)))
+      .map((rule) =>
+        toUntestedItem(
+          `${name}/${rule}`,
+          unchecked.filter((one) => one.rule === rule),
+        ),
+      );
+  });
+}
+
+/** An unknown verdict that names no rule applies to all of the checker's rules. */
+function skipsAllRules({ coverage }: Verdict): boolean {
+  return coverage.unjudged.length === 0;
+}
+
+/** Picks the most useful of the reasons that several runs gave: missing evidence is something that the user can fix. */
+function toUntestedItem(name: string, reasons: readonly Pick<Verdict, 'reason' | 'why'>[]): UntestedItem {
+  const uncheckable = reasons.find((one) => !isNotExercised(one));
+  const why = (uncheckable ?? reasons[0])?.why ?? 'no completed run included it';
+  return { name, status: uncheckable === undefined ? 'not-exercised' : 'not-checkable', why };
+}

@@ -1,0 +1,290 @@
+/**
+ * Runs the selected scenarios of a suite, and reports each verdict as soon as it is known.
+ *
+ * A scenario runs once for each seed, and is numbered from 1. A finished run passes three stages. The simulation guard may repeat
+ * it, to test that the simulation is deterministic. The seed merger holds it back while its verdict depends on other runs, as when
+ * only another seed can show that a transfer ever succeeds. The collector then calls the hooks, and keeps it for the summary.
+ * The runs of first-races.ts have ended already, and only pass these stages.
+ */
+
+import { dirname } from 'node:path';
+import { findFlood } from '../../checkers/analysis/operations.js';
+import { type Obligation, obligate } from '../../checkers/core/obligations/obligation.js';
+import type { AppContext } from '../app/context.js';
+import { EXIT } from '../app/exit-code.js';
+import type { RunRequest } from '../app/options/run-request.js';
+import { executeRuns, type FinishedRun } from '../app/run/execute-runs.js';
+import { describeInterruptedRun } from '../app/run/interrupted-run.js';
+import { type PlannedRun, planSeeds } from '../app/run/plan-runs.js';
+import { findComparisonFinding } from '../features/services/compare/findings/explain-finding.js';
+import { type FirstRaces, repeatFirstRequests, type SuiteContext } from '../features/services/conform/first-races.js';
+import { matchesIgnored } from '../features/services/model/trials.js';
+import { canShareMembers } from '../features/services/perform/sessions/session-pool.js';
+import { hasKnownCause, isFaultSymptom, type Symptom, toSymptom } from '../features/services/report/causes.js';
+import type { DerivedScenario } from '../features/services/suite/suite.js';
+import type { History } from '../history/history.js';
+import type { Report } from '../report/report.js';
+import { authorOf } from '../run/scenario-author.js';
+import { findUnsupportedFeature } from '../run/unsupported-features.js';
+import { isPeer } from '../scenario/scenario.js';
+import { compareWithBaseline } from './baseline/apply-baseline.js';
+import { listKnownFindings } from './baseline/gaps.js';
+import { failsConformance } from './conclusion.js';
+import type { ConformanceResults, ConformHooks } from './conform-hooks.js';
+import type { PlannedSuite } from './plan-suite.js';
+import { type ConformanceRun, hasOnlyWarning, measureCoverage } from './report/conformance-run.js';
+import { describeUnsupportedFeature, SKIP_REASONS } from './report/render-summary.js';
+import { type SkipReason, summarizeConformance } from './report/summary.js';
+import { createSeedMerger, type RunGroup } from './seed-merger.js';
+import { testsDetails } from './select-scenarios.js';
+import { type CountedRun, setAsideShoulds } from './should-expectations.js';
+import { createSimulationGuard, type SimulationGuard } from './simulation-guard.js';
+import { createTimeEstimate, estimateScenarioSeconds } from './time-estimate.js';
+
+export interface SuiteRunOptions extends SuiteContext {
+  request: RunRequest;
+  firstRaces: FirstRaces;
+}
+
+export interface FinishedSuite {
+  results: ConformanceResults;
+  /** The exit code of each run. */
+  codes: number[];
+  guard: SimulationGuard;
+  /** The requirements on the suite as a whole that it has not met. */
+  obligations: Obligation[];
+  /** True if a flood has stopped the suite. */
+  hasFlooded: boolean;
+}
+
+/** One seed of a scenario. `number` identifies the scenario. */
+type SuiteRun = PlannedRun & Pick<ConformanceRun, 'number' | 'seeds'> & Pick<DerivedScenario, 'contested'>;
+
+const SIMULATION_REPEATS = obligate('completion', 'a simulation repeats exactly', '--sim');
+
+export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): Promise<FinishedSuite> {
+  const { request, context, hooks, sessions, signal, deadline, firstRaces } = options;
+  const { plan, selected, baseline } = suite;
+  // A check that the user adds must run somewhere.
+  const hasGeneralScenario = !selected.every(({ scenario }) => testsDetails(scenario));
+  const planned: SuiteRun[] = selected.flatMap((run, i) =>
+    planSeeds(run, run.seeds ?? plan.seeds).map((one) => ({
+      ...one,
+      number: i + 1,
+      seeds: run.seeds,
+      contested: plan.derived?.scenarios.find(({ scenario }) => scenario.file === run.scenario.file)?.contested,
+      keepsOwnChecks: hasGeneralScenario && testsDetails(run.scenario),
+    })),
+  );
+  // Confirming a finding takes long, and should not hold back the verdicts of other jobs. But the seeds of one scenario are
+  // printed on one line, so runs may finish out of order only if each scenario has one seed.
+  const isUnordered = planned.length === selected.length && selected.every(({ scenario }) => canShareMembers(scenario));
+  const groups = groupScenarios(selected, isUnordered);
+  const groupOf = ({ index }: FinishedRun) => groups[planned[index].number - 1];
+  const toRun = (finished: CountedRun) => toConformanceRun(finished, planned[finished.index]);
+  const withoutShoulds = (finished: FinishedRun) => setAsideShoulds(finished, plan.requirements);
+  const remote = hooks.distribute?.(selected, plan.seeds);
+  const guard = createSimulationGuard(planned, remote?.checkMachine);
+  const onVerdict: ConformHooks['onVerdict'] = (run, errorText) => {
+    if (!firstRaces.wasReported(selected[run.number - 1].scenario)) hooks.onVerdict?.(run, errorText);
+  };
+  const collector = createRunCollector(suite, toRun, isUnordered, context, { ...hooks, onVerdict });
+  const seedMerger = createSeedMerger(groupOf, collector.add);
+  const costs = estimateScenarioSeconds(suite);
+  const estimate = createTimeEstimate(
+    planned.map(({ number }) => costs[number - 1]),
+    context,
+  );
+  const confirmedFindings: Symptom[] = [];
+  const obligations: Obligation[] = [];
+  let cannotStart = false;
+  let hasFailedFast = false;
+  let hasFlooded = false;
+  let hasTestedDeterminism = false;
+
+  async function testDeterminism(): Promise<void> {
+    if (hasTestedDeterminism) return;
+    hasTestedDeterminism = true;
+    const repeated = await repeatFirstRequests(options);
+    const difference = repeated && guard.reviewRepetition(repeated.scenario, repeated.histories);
+    if (difference !== undefined) obligations.push(SIMULATION_REPEATS.open(difference));
+  }
+
+  const jobs = remote?.execute ?? request.jobs ?? suite.defaultJobs;
+  const sharesMembers = selected.some(({ scenario }) => canShareMembers(scenario));
+  const { isCutShort } = await executeRuns(planned, jobs, request, estimate.context, {
+    // The test of determinism must start the members again, so it waits until the user has seen the first verdict.
+    ...(sharesMembers && { sessions, afterLocalRun: testDeterminism }),
+    isUnordered,
+    findEarlier: (index) => firstRaces.find(planned[index].scenario),
+    // A flood has no verdict to confirm, and each repetition would take seconds.
+    review: (finished) => (hasEndedInFlood(finished) ? finished : guard.review(finished)),
+    repetitionOf: (index) => ({
+      ...guard.repetitionOf(index),
+      confirmedFindings,
+      knownFindings: baseline && listKnownFindings(baseline, planned[index].scenario.file),
+    }),
+    isPostponed: (index) => isUnordered && confirmedFindings.some((one) => mayShowAgain(one, planned[index])),
+    isOver: () => performance.now() >= deadline || obligations.length > 0,
+    shouldStop(finished) {
+      estimate.countRun(finished.index);
+      const finding = findComparisonFinding(finished.report.checks);
+      // A finding that has joined a confirmed cause narrows the data that further ones must share.
+      const isConfirmed = finished.report.findingFile !== undefined;
+      if (finding && (isConfirmed || hasKnownCause(toSymptom(finding), confirmedFindings)))
+        confirmedFindings.push(toSymptom(finding));
+      const wasNeverOnWorker = remote !== undefined && finished.worker === undefined;
+      // All derived scenarios start in the same way, so if one cannot, the others would each waste up to a minute.
+      cannotStart ||= groupOf(finished).id === 'derived' && !wasNeverOnWorker && hasNotStarted(finished.report);
+      hasFailedFast ||=
+        request.failFast === true &&
+        isNewFailure(toRun(withoutShoulds(finished)), baseline) &&
+        missingFeatureOf(finished) === undefined;
+      // Other scenarios would flood too, each for seconds.
+      hasFlooded ||= hasEndedInFlood(finished);
+      return cannotStart || finished.stop !== undefined || hasFailedFast || hasFlooded;
+    },
+    onRun: (finished) => seedMerger.add(withoutShoulds(finished)),
+  });
+  seedMerger.flush();
+  await sessions.close();
+  if (!signal.aborted && !isCutShort && !cannotStart) await testDeterminism();
+
+  /** Returns the reason to give for any scenario that did not run. */
+  function findStopReason(): SkipReason {
+    if (signal.aborted) return 'interrupted';
+    const guardReason = guard.stopReason();
+    if (guardReason !== undefined) return guardReason;
+    if (isCutShort) return 'workers';
+    if (cannotStart) return 'not-started';
+    if (hasFlooded && !hasFailedFast) return 'flood';
+    return hasFailedFast || deadline === Infinity ? 'fail-fast' : 'for';
+  }
+
+  const { runs, warnings, codes, unsupported } = collector.finish();
+  const summarized = summarizeRuns(suite, [...runs, ...warnings], unsupported, findStopReason());
+  const results = { runs, plannedRuns: planned.length, ...summarized };
+  return { results, codes, guard, obligations, hasFlooded };
+}
+
+/** Returns whether both requests of a race write data in which another race has a finding. It then probably has the same cause. */
+function mayShowAgain(finding: Symptom, { contested = [] }: SuiteRun): boolean {
+  return !isFaultSymptom(finding) && finding.paths.some((path) => contested.some((name) => matchesIgnored(name, path)));
+}
+
+/** Returns the group of each scenario. The derived scenarios form one group, and any other forms its own. */
+function groupScenarios(selected: PlannedSuite['selected'], isUnordered: boolean): RunGroup[] {
+  return selected.map(({ scenario, isDerived }, id) =>
+    !isDerived
+      ? { id, isBorrowed: authorOf({ scenario: scenario.source }) !== 'user' }
+      : { id: 'derived', isFragment: true, isUnordered },
+  );
+}
+
+function toConformanceRun(
+  { report, code, warning }: CountedRun,
+  { number, seeds, scenario }: SuiteRun,
+): ConformanceRun {
+  const interrupted = code === EXIT.interrupted;
+  // An interrupt is the user's choice, so the run does not count as broken.
+  const shown = interrupted ? { ...report, broken: undefined } : report;
+  const hasPeers = scenario.nodes.some(({ run }) => isPeer(run));
+  return { number, seeds, report: shown, interrupted, ...(hasPeers && { hasPeers }), ...(warning && { warning }) };
+}
+
+function isNewFailure(run: ConformanceRun, baseline: PlannedSuite['baseline']): boolean {
+  return failsConformance(run, baseline && compareWithBaseline(baseline, { runs: [run] }).isExcused);
+}
+
+/** Returns the summary, and the scenarios that did not run with the reason for each. */
+function summarizeRuns(
+  suite: PlannedSuite,
+  runs: ConformanceRun[],
+  unsupported: Map<number, string>,
+  stoppedBy: SkipReason,
+): Pick<ConformanceResults, 'summary' | 'skipped' | 'unselected' | 'interrupted'> {
+  const { plan, selected } = suite;
+  const interrupted = stoppedBy === 'interrupted';
+  const summary = summarizeConformance(plan, runs, stoppedBy, unsupported);
+  const skipped = [...unsupported].map(([number, feature]) => ({
+    name: selected[number - 1]!.scenario.name,
+    why: describeUnsupportedFeature(feature),
+  }));
+  const listsUnreached = stoppedBy === 'for' || (interrupted && plan.derived !== undefined);
+  const wasReached = (number: number) => unsupported.has(number) || runs.some((run) => run.number === number);
+  const unreached = listsUnreached ? selected.filter((_, i) => !wasReached(i + 1)) : [];
+  const unselected = [
+    ...suite.unselected.map(({ name, reason }) => ({ name, why: SKIP_REASONS[reason] })),
+    ...unreached.map(({ scenario }) => ({ name: scenario.name, why: SKIP_REASONS[stoppedBy] })),
+  ];
+  return { summary, skipped, unselected, interrupted };
+}
+
+/** Calls `onVerdict` at once for each run. `onRun` gets the runs in the planned order, whatever the number of jobs. */
+function createRunCollector(
+  { plan, selected }: PlannedSuite,
+  toRun: (finished: FinishedRun) => ConformanceRun,
+  isUnordered: boolean,
+  context: AppContext,
+  hooks: ConformHooks,
+) {
+  const runs: ConformanceRun[] = [];
+  const warnings: ConformanceRun[] = [];
+  const codes: number[] = [];
+  /** The optional feature that the programs lack, by the number of a scenario that needs it. */
+  const unsupported = new Map<number, string>();
+  const unreported = new Map<ConformanceRun, History | undefined>();
+
+  function add(finished: FinishedRun): void {
+    const run = toRun(finished);
+    const history = finished.coverage === undefined ? finished.loadHistory() : undefined;
+    const feature = history && missingFeatureOf(finished, history);
+    if (feature !== undefined) {
+      if (!unsupported.has(run.number)) hooks.onUnsupported?.(run, feature);
+      return void unsupported.set(run.number, feature);
+    }
+    if (finished.coverage !== undefined) run.coverage = finished.coverage;
+    else if (history !== undefined && run.report.broken === undefined && !run.interrupted)
+      run.coverage = measureCoverage(run.report, history, plan.spec.promises ?? []);
+    if (hasOnlyWarning(run)) {
+      warnings.push(run);
+      return hooks.onVerdict?.(run, undefined);
+    }
+    codes.push(finished.code);
+    const { seed, history: path } = run.report;
+    if (run.interrupted && path !== undefined) context.onNotice(describeInterruptedRun(seed, dirname(path)));
+    // Unfinished trials prove nothing, and their finding is unconfirmed, so their scenario counts as not run.
+    if (run.interrupted && selected[run.number - 1].scenario.trials) return hooks.onVerdict?.(run, undefined);
+    runs.push(run);
+    if (isUnordered) unreported.set(run, history);
+    else hooks.onRun?.(run, history);
+    // The guard explains the first stop at the end. Parallel runs that stopped too would only repeat it.
+    hooks.onVerdict?.(run, finished.stop === undefined ? finished.errorText : undefined);
+  }
+
+  function finish() {
+    runs.sort((a, b) => a.number - b.number);
+    for (const run of runs) if (unreported.has(run)) hooks.onRun?.(run, unreported.get(run));
+    return { runs, warnings, codes, unsupported };
+  }
+
+  return { add, finish };
+}
+
+function hasEndedInFlood({ report, loadHistory }: FinishedRun): boolean {
+  const history = report.broken === undefined ? undefined : loadHistory();
+  return history !== undefined && findFlood(history) !== undefined;
+}
+
+function hasNotStarted({ broken, exercise }: Report): boolean {
+  return broken !== undefined && exercise?.operations.due === exercise?.operations.neverStarted;
+}
+
+/**
+ * Returns the optional feature for lack of which a run performed no operation. Such a run is left out of the results:
+ * all that it could show is how the nodes start, and every other scenario shows that too.
+ */
+function missingFeatureOf(run: FinishedRun, history = run.loadHistory()): string | undefined {
+  const isComplete = run.code !== EXIT.interrupted && run.stop === undefined && run.report.broken === undefined;
+  return isComplete && history !== undefined ? findUnsupportedFeature(history) : undefined;
+}

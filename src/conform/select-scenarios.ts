@@ -1,0 +1,183 @@
+import { listUntolerated } from '../../checkers/core/preconditions.js';
+import { BASIC_CHECKS } from '../../checkers/registry.js';
+import type { AppContext } from '../app/context.js';
+import type { RunRequest } from '../app/options/run-request.js';
+import { chooseHost, type HostFlags } from '../app/run/host-choice.js';
+import {
+  conformanceScenarioFiles,
+  inheritedScenarioFiles,
+  isDetailFile,
+  scenarioFilesOf,
+} from '../app/scenario-files.js';
+import { UsageError } from '../app/usage-error.js';
+import { SYSTEMS } from '../banks/registry.js';
+import { requirementsOf } from '../banks/system/requirements.js';
+import type { System } from '../banks/system/system.js';
+import { openScenario } from '../run/open-scenario.js';
+import { findUnsupportedFault } from '../run/unsupported-faults.js';
+import { conditionsOf } from '../scenario/conditions.js';
+import type { Scenario } from '../scenario/scenario.js';
+import { didYouMean, editDistance } from '../support/did-you-mean.js';
+import { sum } from '../support/numbers.js';
+import { scenarioNameOf } from './report/conformance-run.js';
+import { SKIP_REASONS } from './report/render-summary.js';
+import type { ConformanceScenario, SkipReason } from './report/summary.js';
+
+/** Returns the scenarios that `conform` runs for a system. Throws UsageError or ScenarioError. */
+export function openConformanceScenarios(system: System): Scenario[] {
+  if (system.file === undefined) return conformanceScenarioFiles(system.name).map((file) => openScenario(file));
+  // Several systems may share a folder.
+  const own = scenarioFilesOf(system)
+    .map((file) => openScenario(file))
+    .filter(({ definition, expect }) => definition === system && !('fail' in expect));
+  const inherited = inheritedScenarioFiles(system).map((file) => openScenario(file, system));
+  const bankChecks = SYSTEMS[system.inheritsScenariosOf ?? '']?.spec.checks ?? [];
+  return [...inherited.filter((scenario) => !hasUndecidableChecks(scenario, bankChecks)), ...own];
+}
+
+/**
+ * A system file's checks run in every scenario. But a bank's scenario lists `checks` if only the basic ones can explain its raw steps,
+ * and one for a detail may do too little for a check that the bank lacks.
+ */
+function hasUndecidableChecks(scenario: Scenario, bankChecks: readonly string[]): boolean {
+  const { source, steps = [], checks } = scenario;
+  const isBasicOnly = 'checks' in Object(source) && steps.some((step) => 'raw' in step);
+  if (!isBasicOnly && !testsDetails(scenario)) return false;
+  const beyondBasic = checks.filter(({ name }) => !BASIC_CHECKS.includes(name));
+  return beyondBasic.some(({ name, optional }) => isBasicOnly || !(optional || bankChecks.includes(name)));
+}
+
+/**
+ * Selects the scenarios among `candidates` that will run, starting with those that have the fewest operations,
+ * faults and nodes. Those that need an optional feature or test only a `should` come next, and then the `derived` ones. `scenarios` also lists the
+ * others, each with its reason. `unselected` has the titles that `only` leaves out. Throws UsageError if none can run.
+ */
+export function selectScenarios(
+  system: string,
+  candidates: readonly Scenario[],
+  options: HostFlags & Pick<RunRequest, 'first' | 'only'>,
+  env: AppContext['env'],
+  derived: readonly Scenario[] = [],
+  unsharedTitles: readonly string[] = [],
+): { selected: Scenario[]; scenarios: ConformanceScenario[]; unselected: string[] } {
+  const maxCount = options.first ?? Infinity;
+  const references = [...candidates].sort(
+    (a, b) => rankOptional(a) - rankOptional(b) || estimateEffort(a) - estimateEffort(b),
+  );
+  const all = [...references, ...derived];
+  const { only = [] } = options;
+  for (const text of only)
+    ensureMatches(text, all, unsharedTitles, (scenario) => whyUnsupported(scenario, options, env));
+  const isWanted = (scenario: Scenario) => only.length === 0 || only.some((text) => isSelectedBy(scenario, text));
+  const selected: Scenario[] = [];
+  function whyLeftOut(scenario: Scenario): SkipReason | undefined {
+    if (!isWanted(scenario)) return 'only';
+    return selected.length < maxCount ? undefined : 'first';
+  }
+  const scenarios = all.map((reference): ConformanceScenario => {
+    const name = scenarioNameOf(reference.file);
+    const skipped = whyUnsupported(reference, options, env) ?? whyLeftOut(reference);
+    if (skipped !== undefined) return { name, skipped };
+    selected.push(reference);
+    return { name, number: selected.length };
+  });
+  if (selected.length === 0)
+    throw new UsageError(`found no reference scenario of ${system} that can run here, so nothing would be tested.`);
+  return { selected, scenarios, unselected: all.filter((scenario) => !isWanted(scenario)).map(({ name }) => name) };
+}
+
+/** Returns true if a text of `--only` is part of the scenario's title, or is its name or that of a requirement that it tests. */
+function isSelectedBy(scenario: Scenario, text: string): boolean {
+  return hasInTitle(scenario, text) || [scenarioNameOf(scenario.file), ...(scenario.requirements ?? [])].includes(text);
+}
+
+/** Returns true if a text of `--only` selects a scenario with this title. */
+export function hasInTitle({ name }: Pick<Scenario, 'name'>, text: string): boolean {
+  // The two operations of a comparison have no order, so "cancel + book" also selects "compare book + cancel".
+  const swapped = name.replace(/^compare (\S+) \+ ([^\s,]+)/, 'compare $2 + $1');
+  const titles = /\S \+ \S/.test(text) ? [name, swapped] : [name];
+  return titles.some((title) => title.toLowerCase().includes(text.toLowerCase()));
+}
+
+const MAX_NEAR_TITLES = 5;
+
+/** Throws UsageError unless a text of `--only` selects a scenario that can run. A typo would otherwise test less than was meant. */
+function ensureMatches(
+  text: string,
+  scenarios: readonly Scenario[],
+  unsharedTitles: readonly string[],
+  whySkipped: (scenario: Scenario) => SkipReason | undefined,
+): void {
+  const refuse = (problem: string) => new UsageError((nameOf) => `${nameOf('--only')} "${text}" ${problem}`);
+  const reasons = scenarios.filter((scenario) => isSelectedBy(scenario, text)).map(whySkipped);
+  // The system file itself declines an untolerated fault, so that is no surprise.
+  if (scenarios.length === 0 || reasons.includes(undefined) || reasons.includes('untolerated-fault')) return;
+  if (reasons.length > 0) throw refuse(`matches only scenarios ${SKIP_REASONS[reasons[0]!]}.`);
+  if (unsharedTitles.some((name) => hasInTitle({ name }, text)))
+    throw refuse('matches only pairs that are not compared, because they have no table or key in common.');
+  const requirements = scenarios.slice(0, 1).flatMap(({ definition }) => requirementsOf(definition));
+  const { whyUntested } = requirements.find(({ name }) => name === text) ?? {};
+  if (whyUntested !== undefined) throw refuse(`is a requirement that no scenario tests: ${whyUntested}.`);
+  const meant = didYouMean(
+    text,
+    requirements.map(({ name }) => name),
+  );
+  if (meant !== undefined && meant !== text)
+    throw refuse(`is in no scenario's title. Did you mean the requirement ${meant}?`);
+  const titles = listNearTitles(text, scenarios).map((title) => `\n  ${title}`);
+  throw refuse(`is in no scenario's title. The nearest titles are:${titles.join('')}`);
+}
+
+/** Compares word by word, because the text is only a part of a title. It may also come from a file's name, which reports show. */
+function listNearTitles(text: string, scenarios: readonly Scenario[]): string[] {
+  const wordsOf = (phrase: string) => phrase.toLowerCase().split(/[^\p{L}\p{N}]+/u);
+  const given = wordsOf(text);
+  function measureDistance({ name, file }: Scenario): number {
+    const words = wordsOf(`${name} ${scenarioNameOf(file)}`);
+    return sum(given.map((word) => Math.min(...words.map((other) => editDistance(word, other)))));
+  }
+  return scenarios
+    .map((scenario) => ({ title: scenario.name, distance: measureDistance(scenario) }))
+    .sort((a, b) => a.distance - b.distance)
+    .slice(0, MAX_NEAR_TITLES)
+    .map(({ title }) => title);
+}
+
+function rankOptional({ features = [], requirements = [], definition }: Scenario): number {
+  const levels = requirementsOf(definition).flatMap(({ name, level }) => (requirements.includes(name) ? level : []));
+  return features.length + (levels.length > 0 && !levels.includes('must') ? 2 : 0);
+}
+
+/** Whether a scenario is one of a bank's tests of edge cases, exact replies, peers or a `should`. */
+export function testsDetails({ file, requirements }: Scenario): boolean {
+  return requirements !== undefined && isDetailFile(file);
+}
+
+/** However short their scenarios are, a new node gets the details right after the basics. */
+function estimateEffort(scenario: Scenario): number {
+  const { workload, steps = [], faults, nodes } = scenario;
+  const details = testsDetails(scenario) ? 30 : 0;
+  return details + (workload?.operations ?? steps.length) + 30 * faults.length + 3 * nodes.length;
+}
+
+/** Returns why the scenario cannot run on the host that the options select, or undefined if it can. */
+function whyUnsupported(scenario: Scenario, options: HostFlags, env: AppContext['env']): SkipReason | undefined {
+  if (inheritsUntoleratedFault(scenario)) return 'untolerated-fault';
+  // Without its faults and its `host` key, a scenario can run anywhere.
+  const host = chooseHost({ ...scenario, host: 'any', faults: [] }, options, env);
+  if (host.kind === 'sim')
+    return scenario.host === 'nats' || findUnsupportedFault('sim', scenario) !== undefined ? 'broker-only' : undefined;
+  if (scenario.host === 'sim') return 'simulation-only';
+  return host.broker !== 'embedded' && findUnsupportedFault('server', scenario) !== undefined
+    ? 'unsupported-fault'
+    : undefined;
+}
+
+/** A bank's scenario expects recovery from the faults that the bank tolerates, which a system file may decline. */
+function inheritsUntoleratedFault(scenario: Scenario): boolean {
+  const { definition, file } = scenario;
+  const bank = SYSTEMS[definition.inheritsScenariosOf ?? ''];
+  if (bank === undefined) return false;
+  const untolerated = listUntolerated({ spec: definition.spec, conditions: conditionsOf(scenario) });
+  return untolerated.some((fault) => bank.spec.tolerates[fault]) && inheritedScenarioFiles(definition).includes(file);
+}

@@ -1,5 +1,0 @@
-import { serveTasks } from '../worker-pool.js';
-import { runScenarioFile } from './scenario-file.js';
-
-// Worker process: runs each scenario file that it is given and returns the result.
-serveTasks(runScenarioFile);

@@ -1,0 +1,106 @@
+import type { AppContext } from '../../../app/context.js';
+import { EXIT } from '../../../app/exit-code.js';
+import { UsageError, unknownValueError } from '../../../app/usage-error.js';
+import { isFromOtherRelease } from '../../../history/revision.js';
+import { traitsOf } from '../../../history/traits.js';
+import { parseDuration } from '../../../hosts/node-api/duration.js';
+import { formatTimestamp } from '../../../report/format.js';
+import type { Scenario } from '../../../scenario/scenario.js';
+import { withActivity } from '../../../support/activity.js';
+import { joinWithAnd } from '../../../support/format-text.js';
+import { compareEvents } from '../../search/replay/replay.js';
+import type { RecordedRun } from '../../search/replay/replay-with-programs.js';
+import { createProgramPreparer } from '../../simulators/simulated-programs.js';
+import type { Inspection } from '../adapter/api/inspection.js';
+import { TemplateError } from '../adapter/api/member-template.js';
+import { planMembers } from '../members/cluster-layout.js';
+import { INSPECTION_TIMEOUT } from '../simulated/inspection.js';
+import { type InspectedRun, inspectInSimulation, type RunMoment } from './inspect.js';
+
+export interface InspectionFlags {
+  at?: string;
+  exec?: string;
+  on?: string;
+}
+
+export interface InspectionReport extends Pick<Inspection, 'stdout' | 'stderr'> {
+  /** Sentences about the moment and about how the command ended. They are not escaped. */
+  notes: string[];
+  code: number;
+}
+
+/** Repeats a run up to `--at` and runs `--exec` there. It writes no file. Throws UsageError or NotSimulableError. */
+export function inspectRun(
+  scenario: Scenario,
+  recorded: Pick<RecordedRun, 'history' | 'bytes'> | undefined,
+  { at, exec, on }: InspectionFlags,
+  { onNotice }: AppContext,
+): InspectionReport {
+  if (at === undefined || exec === undefined || exec.trim() === '')
+    throw new UsageError("--at and --exec go together, as in --at 42 --exec 'ls -l' --on n1.");
+  const moment = parseMoment(at);
+  if (!traitsOf(scenario.definition.spec).allowsInspection)
+    throw new UsageError(`--exec needs a system with members, and ${scenario.system} has none.`);
+  if (recorded !== undefined && recorded.history.header.host !== 'sim')
+    throw new UsageError('--exec needs a simulated run, because only that repeats. Run the scenario with --sim.');
+  if (recorded !== undefined && isFromOtherRelease(recorded.history.header))
+    throw new UsageError(
+      'another release recorded this history, so its events would have other numbers and times. Run "replay" without --at, and inspect the history that it writes.',
+    );
+  const names = planMembers(scenario.members!).map(({ name }) => name);
+  if (on !== undefined && !names.includes(on)) throw unknownValueError('member', on, names);
+  if (recorded !== undefined && 'event' in moment && moment.event >= recorded.history.length)
+    throw new UsageError(`--at ${at}: the last event of the history is #${recorded.history.length - 1}.`);
+
+  const prepared = createProgramPreparer(onNotice)(scenario, { kind: 'sim' });
+  const run = withActivity('replaying', `up to ${at}`, () => {
+    try {
+      return inspectInSimulation(prepared, moment, { command: exec, on });
+    } catch (error) {
+      if (!(error instanceof TemplateError)) throw error;
+      const known = error.unknown ? ` Available: ${error.unknown.known.join(', ')}.` : '';
+      throw new UsageError(`--exec: ${error.message}.${known} Write \\{ for a brace that is text.`);
+    }
+  });
+  const reached = `event #${run.events - 1}, at ${formatTimestamp(run.time)}`;
+  if (run.inspection === undefined) {
+    if (run.broken === undefined) throw new UsageError(`--at ${at}: the run ends before that, with ${reached}.`);
+    return { stdout: '', stderr: '', notes: [`The run broke before ${at}: ${run.broken}`], code: EXIT.broken };
+  }
+  const { stdout, stderr } = run.inspection;
+  const divergence = recorded && findDivergence(recorded, run);
+  const notes = [
+    `The command ran ${on === undefined ? 'beside the members' : `on ${on}`} after ${reached}.`,
+    ...describeInspection(run.inspection),
+    ...(divergence === undefined
+      ? []
+      : [`The replay differs from the history from event #${divergence} on, so this may not be the recorded state.`]),
+  ];
+  if (run.inspection.code !== 0) return { stdout, stderr, notes, code: EXIT.notAsExpected };
+  return { stdout, stderr, notes, code: divergence === undefined ? EXIT.asExpected : EXIT.undecided };
+}
+
+function parseMoment(text: string): RunMoment {
+  if (/^#?\d{1,15}$/.test(text)) return { event: Number(text.replace('#', '')) };
+  const time = parseDuration(text.replace(' ', ''));
+  if (time === undefined)
+    throw new UsageError(`--at takes the number of an event or a time, such as 42 or 1530.25ms, but got "${text}".`);
+  return { time };
+}
+
+function findDivergence({ history, bytes }: Pick<RecordedRun, 'history' | 'bytes'>, run: InspectedRun) {
+  const row = compareEvents(history, bytes, run.bytes).difference?.row;
+  return row !== undefined && row < run.events ? row : undefined;
+}
+
+function describeInspection({ code, hasReleasedMembers, unavailable }: Inspection): string[] {
+  const limits = `${INSPECTION_TIMEOUT / 1e9} s of virtual time, or printed too much`;
+  return [
+    unavailable.length > 0 &&
+      `At that moment, ${joinWithAnd(unavailable.map((one) => `${one.name} is ${one.state}`))}.`,
+    hasReleasedMembers &&
+      'It had to wait, so the members went on with what they had begun. The output may show a later state.',
+    code === undefined && `It was stopped, because it had run for ${limits}.`,
+    Boolean(code) && `It exited with code ${code}.`,
+  ].filter((note) => typeof note === 'string');
+}

@@ -1,0 +1,66 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { UsageError, unknownValueError } from '../../../app/usage-error.js';
+import {
+  findSystemName,
+  readExampleFolder,
+  readIfPresent,
+  type Starter,
+  TARBALL_PATH,
+  WORKFLOW_PATH,
+} from '../../../cli/starters/starter.js';
+import { PACKAGE_ROOT } from '../../../support/package-root.js';
+import { packPackage } from '../../workers/job/pack-package.js';
+
+/** A project in examples/templates, with a package.json and a system.yaml. */
+interface Template {
+  /** What to run after the installation and the tests. */
+  steps: readonly string[];
+  /** A page in docs/. */
+  guide: string;
+}
+
+const SERVICE: Template = {
+  steps: ['npx touchstone conform system.yaml --sim --save-failures failures'],
+  guide: 'docs/services.md',
+};
+
+export const TEMPLATES: Readonly<Record<string, Template>> = {
+  'own-system': { steps: ['npx touchstone explore system.yaml --save-failures failures'], guide: 'docs/own-system.md' },
+  'http-service': SERVICE,
+  'nats-service': SERVICE,
+};
+
+/** The package has no hidden files, so a template keeps them under other names. */
+const HIDDEN_FILES: Readonly<Record<string, string>> = { gitignore: '.gitignore', 'workflow.yml': WORKFLOW_PATH };
+
+/** Throws UsageError for an unknown template, or if `folder` already has another system. */
+export function createTemplateStarter(name: string, folder: string): Starter {
+  if (!Object.hasOwn(TEMPLATES, name)) throw unknownValueError('template', name, Object.keys(TEMPLATES));
+  const { steps, guide } = TEMPLATES[name]!;
+  const texts = readExampleFolder(join('templates', name));
+  const other = findSystemName(readIfPresent(join(folder, 'system.yaml')));
+  if (other !== undefined && other !== findSystemName(texts['system.yaml']!))
+    throw new UsageError(
+      `${join(folder, 'system.yaml')} defines ${other}. Use a separate directory: init --template ${name} ${name}`,
+    );
+
+  const manifest = JSON.parse(texts['package.json']!);
+  manifest.devDependencies.touchstone = `file:${TARBALL_PATH}`;
+  // An existing package.json is kept, and lacks the template's packages and scripts.
+  const packages = Object.entries({ ...manifest.dependencies, ...manifest.devDependencies }).map((entry) =>
+    entry.join('@'),
+  );
+  const firstSteps = existsSync(join(folder, 'package.json'))
+    ? [`npm install --save-dev --save-exact ${packages.join(' ')}`, `npx ${manifest.scripts.test}`]
+    : ['npm install', 'npm test'];
+  return {
+    files: {
+      ...Object.fromEntries(Object.entries(texts).map(([path, text]) => [HIDDEN_FILES[path] ?? path, text])),
+      'package.json': `${JSON.stringify(manifest, undefined, 2)}\n`,
+      [TARBALL_PATH]: packPackage(),
+    },
+    listSteps: () => [...firstSteps, ...steps],
+    notes: [`README.md shows how to switch on a bug. The guide is ${join(PACKAGE_ROOT, guide)}`],
+  };
+}

@@ -1,0 +1,53 @@
+import { createHash } from 'node:crypto';
+import { ADAPTER_NAME } from '../../../history/event.js';
+import type { DeliverySpec } from '../../../history/header.js';
+import { parseExactJson } from '../../../history/json/exact-json.js';
+import type { CapturedMessage } from '../../../history/member-messages.js';
+import { readNamedField } from '../../../history/rename.js';
+import type { WireMessage } from '../traffic/conversation.js';
+import { matchesSubject } from '../traffic/message-pattern.js';
+import { type NatsWireMessage, readNatsHeader } from '../traffic/nats/message.js';
+
+const DIGEST_LENGTH = 12;
+
+/** Returns the event for a message on a declared subject: when its publisher writes it, and when it reaches a subscriber. */
+export function captureMessage(
+  { subjects = [], id = [] }: Partial<DeliverySpec>,
+  { from, to, nats }: Pick<WireMessage, 'from' | 'to' | 'nats'>,
+  hasArrived: boolean,
+): { member: string; event: CapturedMessage } | undefined {
+  if (nats === undefined || nats.isDelivery !== hasArrived) return undefined;
+  const type = subjects.find((pattern) => matchesSubject(pattern, nats.subject));
+  if (type === undefined) return undefined;
+  const digest = createHash('sha256').update(`${nats.subject} `).update(nats.payload).digest('hex');
+  return {
+    member: hasArrived ? to : from,
+    event: { kind: hasArrived ? 'recv' : 'send', type, id: readId(nats, id), digest: digest.slice(0, DIGEST_LENGTH) },
+  };
+}
+
+/** Returns a function that recognizes a member's reply to a request that the adapter has published on NATS. */
+export function createReplyCapture(): (
+  message: Pick<WireMessage, 'from' | 'nats'>,
+) => { member: string; inbox: string } | undefined {
+  const inboxes = new Set<string>();
+  return ({ from, nats }) => {
+    if (nats === undefined || nats.isDelivery) return undefined;
+    if (from === ADAPTER_NAME && nats.replyTo !== undefined) inboxes.add(nats.replyTo);
+    return inboxes.has(nats.subject) ? { member: from, inbox: nats.subject } : undefined;
+  };
+}
+
+/** The rest of the payload may hold secrets, so it stays out of the history. */
+function readId(message: NatsWireMessage, names: readonly string[]): CapturedMessage['id'] {
+  const fields: Record<string, unknown> = { subject: message.subject, ...parseFields(message.payload) };
+  return Object.fromEntries(names.map((name) => [name, readNamedField(fields, name) ?? readNatsHeader(message, name)]));
+}
+
+function parseFields(payload: Buffer): object {
+  try {
+    return parseExactJson(payload.toString()) as object;
+  } catch {
+    return {};
+  }
+}

@@ -1,0 +1,54 @@
+import { applyDeploymentFlags, flagProblemError } from '../../../app/options/deployment-settings.js';
+import { RUN_OPTIONS } from '../../../app/options/option-table.js';
+import { formatOptions } from '../../../app/options/run-request.js';
+import { UsageError } from '../../../app/usage-error.js';
+import type { System } from '../../../banks/system/system.js';
+import { ScenarioError } from '../../../scenario/scenario-error.js';
+import { parseLiveScenario } from '../../shell/live/live-scenario.js';
+import type { InputSettings } from '../course/assignment.js';
+
+export const INPUT_CONFIG_HELP =
+  'describe the bank that --input is for: clusters, clusterSize, items or initialBalance, as in clusters=5 (repeatable)';
+
+export const SETS_OPTION = [RUN_OPTIONS.sets.flag, RUN_OPTIONS.sets.help] as const;
+
+/** The flags that accompany an assignment input. */
+export interface InputSettingFlags {
+  config?: readonly string[] | undefined;
+  sets?: string | undefined;
+}
+
+/** Parses and validates those flags. Throws UsageError. */
+export function parseInputSettings(system: System, flags: InputSettingFlags): InputSettings {
+  if (flags.sets === undefined) return parseConfig(system, flags);
+  if (system.prompt?.hasSets !== true)
+    throw new UsageError(`--sets cannot be used with inputs of ${system.name}, because they have no sets.`);
+  return { ...parseConfig(system, flags), sets: parseSetRanges(flags.sets) };
+}
+
+/** Converts those flags back to arguments. */
+export function formatInputSettings({ config, sets }: InputSettingFlags): string[] {
+  return [...formatOptions({ config }, ['config']), ...(sets === undefined ? [] : ['--sets', sets])];
+}
+
+function parseSetRanges(text: string): [number, number][] {
+  return text.split(',').map((range) => {
+    const [, first, last = first] = /^\s*(\d{1,9})\s*(?:-\s*(\d{1,9})\s*)?$/.exec(range) ?? [];
+    if (Number(first) <= Number(last)) return [Number(first), Number(last)];
+    throw new UsageError(`--sets must list numbers or ascending ranges, such as 1,3,5-7, but got "${text}".`);
+  });
+}
+
+function parseConfig(system: System, flags: InputSettingFlags): InputSettings {
+  if (flags.config === undefined) return {};
+  if (system.prompt?.countNodes === undefined)
+    throw new UsageError(`--config cannot be used with inputs of ${system.name}, because they describe their cluster.`);
+  const { config } = applyDeploymentFlags(1, {}, { config: flags.config });
+  const nodes = { count: system.prompt.countNodes(config) };
+  try {
+    parseLiveScenario({ scenario: '--config', system: system.name, nodes, config }, '--config');
+  } catch (error) {
+    throw error instanceof ScenarioError ? flagProblemError('--config', error.problems[0]!) : error;
+  }
+  return config;
+}

@@ -1,0 +1,119 @@
+import { basename } from 'node:path';
+import type { AppContext } from '../../../app/context.js';
+import {
+  flagOfOption,
+  type OptionName,
+  PROGRAM_OPTIONS,
+  WHOLE_PROGRAM_OPTIONS,
+} from '../../../app/options/option-table.js';
+import { formatOptions, type RunRequest } from '../../../app/options/run-request.js';
+import { createOutputDirectory } from '../../../app/reports/output-paths.js';
+import { ensureNodeCommandRunnable } from '../../../app/run/node-programs.js';
+import { planRuns } from '../../../app/run/plan-runs.js';
+import { type CompletedRun, rerunArguments, runAndReport } from '../../../app/run/run-one.js';
+import { saveScenarioDocument } from '../../../app/scenario-files.js';
+import { splitCommand } from '../../../app/split-command.js';
+import { UsageError } from '../../../app/usage-error.js';
+import { SYSTEMS } from '../../../banks/registry.js';
+import { SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
+import { parseScenario } from '../../../scenario/parse.js';
+import type { Scenario } from '../../../scenario/scenario.js';
+import { ScenarioError } from '../../../scenario/scenario-error.js';
+import { type ExploredScenario, type ExploreHooks, exploreScenario } from '../../search/session/explore-scenario.js';
+import { parseInputSettings } from './input-settings.js';
+import { readPatternFile } from './pattern-file.js';
+import { readTextArgument } from './read-text.js';
+
+/** These concern nodes, clients and brokers, which a whole program brings itself. */
+const EXCLUDED_OPTIONS = [...PROGRAM_OPTIONS, 'nats', 'external', 'minOk', 'mutant'] as const;
+/** A run starts several interpreters, so it takes about a second. */
+const DEFAULT_SEEDS = 100;
+const GENERATED_FILE = 'input.txt';
+
+/** Returns whether the request is for a whole program. Throws UsageError if it has only options that go with one. */
+export function wantsWholeProgram(
+  request: { [Name in OptionName]?: unknown },
+  dependents: readonly OptionName[] = [],
+): boolean {
+  if (request.program !== undefined) return true;
+  const stray = (['programOutput', 'programTimeout', 'patterns', ...dependents] as const).find(
+    (one) => request[one] !== undefined,
+  );
+  if (stray === undefined) return false;
+  throw new UsageError((nameOf) => `${nameOf(flagOfOption(stray))} requires ${nameOf('--program')}.`);
+}
+
+/** Runs the program of `--program` once, and checks its output. Throws UsageError or AssignmentInputError. */
+export function runWholeProgram(system: unknown, request: RunRequest, context: AppContext): Promise<CompletedRun> {
+  const [planned] = planRuns([buildProgramScenario(system, request, false)], request, context);
+  const source = ['--system', String(system), ...formatOptions(request.flags, [...WHOLE_PROGRAM_OPTIONS, 'config'])];
+  return runAndReport(planned, rerunArguments(planned, request, source), request, context);
+}
+
+/**
+ * Simulates that program with many seeds, which without `--input` generate their own inputs. Like the search of a system, it
+ * stops at the first failure and shrinks it.
+ */
+export function exploreWholeProgram(
+  system: unknown,
+  request: RunRequest,
+  context: AppContext,
+  hooks?: ExploreHooks,
+): Promise<ExploredScenario> {
+  const scenario = buildProgramScenario(system, request, true);
+  createOutputDirectory(request.out);
+  // The report gives a command for each failing seed, which needs a file.
+  const file = scenario.program!.isGenerated ? scenario.system : saveScenarioDocument(scenario, request.out, 'program');
+  const { failFast = true, shrink = true, seeds = request.for === undefined ? DEFAULT_SEEDS : undefined } = request;
+  const search = { ...request, failFast, shrink, seeds, config: undefined };
+  return exploreScenario({ ...scenario, file }, search, context, hooks);
+}
+
+function buildProgramScenario(name: unknown, request: RunRequest, mayGenerate: boolean): Scenario {
+  const { program, input: file = GENERATED_FILE, programOutput: output, programTimeout } = request;
+  const banks = Object.values(SYSTEMS).filter(({ readOutput }) => readOutput !== undefined);
+  const system = banks.find((bank) => bank.name === name);
+  if (system === undefined)
+    throw new UsageError(
+      (nameOf) =>
+        `${nameOf('--program')} needs the system of its assignment: ${banks.map((bank) => bank.name).join(', ')}.`,
+    );
+  const generator = mayGenerate && request.input === undefined ? system.inputGenerator : undefined;
+  if (generator === undefined && (request.input === undefined || file === '-'))
+    throw new UsageError((nameOf) => `${nameOf('--program')} requires ${nameOf('--input')} with the path of a file.`);
+  const excluded =
+    request.checkers.length > 0 ? 'checkers' : EXCLUDED_OPTIONS.find((one) => request[one] !== undefined);
+  if (excluded !== undefined)
+    throw new UsageError(
+      (nameOf) => `${nameOf(flagOfOption(excluded))} cannot be combined with ${nameOf('--program')}.`,
+    );
+  const command = splitCommand(program!, '--program');
+  ensureNodeCommandRunnable(command, 'program');
+  const { sets, ...config } = parseInputSettings(system, request);
+  const text = generator?.generate(0) ?? readTextArgument('--input', file, 'a file').text;
+  // A mistake in the input must not look like one of the program.
+  system.readInput!(text, file, { ...config, sets });
+  const patterns = request.patterns && readPatternFile(request.patterns, system).text;
+  const document = {
+    scenario: `program on ${generator ? 'generated inputs' : basename(file)}`.slice(0, 200),
+    system: system.name,
+    nodes: { count: 1, run: { command, transport: 'stdio' } },
+    ...(Object.keys(config).length > 0 && { config }),
+    program: {
+      name: basename(file),
+      input: text,
+      sets,
+      output,
+      patterns,
+      timeout: programTimeout && `${programTimeout}ms`,
+    },
+  };
+  try {
+    const scenario = parseScenario(JSON.stringify(document), file, SCENARIO_CONTEXT);
+    return generator ? { ...scenario, program: { ...scenario.program!, isGenerated: true } } : scenario;
+  } catch (error) {
+    // The positions in a scenario that the user never wrote would only confuse.
+    if (!(error instanceof ScenarioError)) throw error;
+    throw new UsageError((nameOf) => `${nameOf('--program')} cannot be run: ${error.problems[0]!.message}.`);
+  }
+}

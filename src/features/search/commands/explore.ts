@@ -1,0 +1,222 @@
+import { Option } from 'commander';
+import { PROGRAM_OPTIONS, VERDICT_OPTIONS, WHOLE_PROGRAM_OPTIONS } from '../../../app/options/option-table.js';
+import { parseRunRequest } from '../../../app/options/run-request.js';
+import { createHtmlWriter } from '../../../app/reports/html-file.js';
+import { writeOutputFile } from '../../../app/reports/output-paths.js';
+import { UsageError } from '../../../app/usage-error.js';
+import { SYSTEMS } from '../../../banks/registry.js';
+import type { AddCommand } from '../../../cli/command.js';
+import { type CliConsole, contextOf, layoutFor } from '../../../cli/console.js';
+import { addOptions, declareOption } from '../../../cli/flags/option-flags.js';
+import { isOnGithub, printGithubAnnotations } from '../../../cli/output/github-annotations.js';
+import {
+  JSON_OPTION,
+  JUNIT_OPTION,
+  type ReportFlags,
+  textOutputOf,
+  VERBOSE_OPTION,
+} from '../../../cli/output/report-files.js';
+import type { Scenario } from '../../../scenario/scenario.js';
+import { exploreWholeProgram, wantsWholeProgram } from '../../courses/inputs/program-scenario.js';
+import { addWorkersFlags, parseWorkersFlags, type WorkersFlags } from '../../workers/queue-flags.js';
+import {
+  type ExploreReport,
+  formatExploreJson,
+  formatExploreReport,
+  formatFailureNeeds,
+} from '../session/explore-report.js';
+import { type ExploreHooks, exploreScenario } from '../session/explore-scenario.js';
+import { exploreSystem } from '../session/explore-system.js';
+import { openExploredScenario } from '../session/explore-target.js';
+import { formatExploration, formatFindingNotice, isSearchCutToScreen } from '../session/explore-text.js';
+import { DEFAULT_EXPLORE_SEEDS } from '../session/seed-selection.js';
+import { annotateExploration, renderExploreJunit } from './explore-ci.js';
+import { buildExploreOverview } from './explore-overview.js';
+import { createShrinkPrinter } from './shrink-printer.js';
+
+interface ExploreFlags extends WorkersFlags, Pick<ReportFlags, 'json' | 'html' | 'junit' | 'verbose'> {
+  shard?: string;
+  merge?: string[];
+  jobs?: string;
+  generate?: boolean;
+  program?: string;
+  /** True if the flag was given without a broker. */
+  nats?: string | true;
+}
+
+/** `touchstone explore`. */
+export const addExploreCommand: AddCommand = (program, console, finish) => {
+  const command = program
+    .command('explore')
+    .description('search for bugs with a generated scenario for each seed, or simulate one scenario with many seeds')
+    .argument(
+      '<system-or-scenario>',
+      'a system or system file, for which scenarios are generated, or a scenario file or bundled scenario',
+    );
+  addOptions(command, [
+    ...PROGRAM_OPTIONS,
+    declareOption('nodes', 'with a system: the number of nodes (default: each seed chooses)'),
+    declareOption('config', 'with a system: fix a key of its configuration, such as items=1000 (repeatable)'),
+    'mutant',
+    ...WHOLE_PROGRAM_OPTIONS,
+    'withFaults',
+    'withoutFaults',
+    'generate',
+    declareOption(
+      'seeds',
+      `the number of seeds to run (default: ${DEFAULT_EXPLORE_SEEDS.sim}, or ${DEFAULT_EXPLORE_SEEDS.nats} in real time: with --nats, and for members without --sim; 100 with --program)`,
+    ),
+    'firstSeed',
+    'for',
+    new Option(
+      '--shard <I/N>',
+      'run only part I of N of the seeds, and write the result to shard-I-of-N.json in --out',
+    ),
+    new Option(
+      '--merge <path...>',
+      'report the combined result of these shard files, or of those in these directories',
+    ),
+    'jobs',
+    declareOption('failFast', 'stop at the lowest seed that fails (the default for a system)'),
+    declareOption(
+      'failFast',
+      'run all seeds, and group the failures by rule (the default for a scenario)',
+      '--no-fail-fast',
+    ),
+    declareOption('shrink', 'write a minimal scenario that fails like the first failure (the default for a system)'),
+    declareOption('shrink', 'do not shrink (the default for a scenario)', '--no-shrink'),
+    'rules',
+    'shrinkTimeout',
+    'saveFailures',
+    'known',
+    declareOption('sim', 'simulate the servers of a system with members, so that failures repeat and shrink'),
+    declareOption(
+      'nats',
+      'run a scenario in real time, for nodes that cannot be simulated: embedded (the default), server or a URL',
+      '--nats [broker]',
+    ),
+    declareOption('out', 'the directory for failing histories, shrunk scenarios and shard files'),
+    new Option('--html <file>', 'also write an HTML overview, which links to a page for each saved failure'),
+    new Option(...JUNIT_OPTION),
+    new Option(...VERBOSE_OPTION),
+    new Option(...JSON_OPTION),
+  ]);
+  addOptions(addWorkersFlags(command), VERDICT_OPTIONS)
+    .addHelpText('after', HELP)
+    .action(async (file: string, flags: ExploreFlags) => finish(await exploreFile(file, flags, console)));
+};
+
+const HELP = `
+Examples:
+  touchstone explore bank --node "python3 my_bank.py" --transport stdio
+  touchstone explore lin-kv --node ./my_node --for 10m --nodes 5
+  touchstone explore ./lock.yaml --save-failures failures --known failures
+  touchstone explore ./lock.yaml --seeds 200 --no-fail-fast --verbose --junit search.xml
+  touchstone explore ./lock.yaml --with-faults skew --without-faults power-loss,reorder
+  touchstone explore ./etcd/system.yaml --sim --for 10m
+  touchstone explore mutex-ledger --mutant stale-replies
+  touchstone explore snapshot-bank --program "python3 master.py {input}"
+  touchstone explore mutex-ledger/reference-contention --node "python3 my_node.py" --shrink
+  touchstone explore my-scenario.yaml --seeds 100000 --first-seed 1 --jobs 8
+  touchstone explore my-scenario.yaml --mutant stale-replies --seeds 100 --shrink --html seeds.html
+  touchstone explore my-scenario.yaml --shrink --rule mutual-exclusion/overlap --out found
+  touchstone explore my-scenario.yaml --node "java -jar node.jar" --nats --seeds 200
+  touchstone explore my-scenario.yaml --for 10m
+  touchstone explore my-scenario.yaml --seeds 100000 --shard 2/4 --out shards
+  touchstone explore my-scenario.yaml --merge shards --shrink
+  touchstone explore my-scenario.yaml --seeds 1000000 --workers nats://10.0.0.5:4222
+
+For a system, a pilot run measures the nodes, and each seed then draws a cluster, a workload and faults. The search stops at
+the first failure, saves its scenario and shrinks it. A run that the faults starve is counted and not held against the nodes,
+but at least half of the runs must pass.
+
+A scenario that expects pass must pass on every seed. A scenario that expects {fail: [...]} must violate each listed rule
+on at least one seed, because a bug may need an unlucky schedule, and must never violate another rule. The history and the
+nodes' output are saved for the first seeds that violate each rule.
+
+Some seeds are repeated to confirm that the nodes are deterministic. The exploration ends at once if a node is not (exit
+code 4), cannot be simulated (2) or hangs (4).
+
+With --shard, --seeds is the total of all shards. A shard exits with 0 even if an expected violation did not occur in it,
+so always merge. Give the merge the same system or scenario, programs, --nats, --black-box and --min-ok as the shards. Its result
+is undecided if a shard is missing or was interrupted, unless another one found a failure.
+
+With --workers, start "touchstone worker" on each machine, with the same --node. If this command is killed or interrupted,
+the same command resumes the job. Seeds that no worker ran make the result undecided, unless another seed failed.
+
+Exit codes: 0 as expected, 1 not as expected, 2 bad usage or scenario, 3 undecided, 4 a run could not complete,
+130 interrupted.
+`;
+
+async function exploreFile(file: string, flags: ExploreFlags, console: CliConsole): Promise<number> {
+  const isProgram = wantsWholeProgram(flags, ['input', 'sets']);
+  const scenario = isProgram || flags.generate === true ? undefined : openExploredScenario(file);
+  if (scenario !== undefined && Object.hasOwn(SYSTEMS, file))
+    console.err(`Note: ${file} names one scenario. To generate scenarios for the system ${file}, add --generate.\n`);
+  validateWorkersFlag(flags);
+  const workers = parseWorkersFlags(flags, console);
+  const request = await parseRunRequest({ ...flags, nats: flags.nats === true ? 'embedded' : flags.nats });
+  const context = contextOf(console);
+  const { print, layout } = textOutputOf(flags, console);
+  const htmlWriter = createHtmlWriter(flags.html);
+  const writeHtml = (report: ExploreReport): void =>
+    htmlWriter.write({ isOverview: true, arrange: (saved, addPage) => buildExploreOverview(report, saved, addPage) });
+  const distribution = { shard: flags.shard, merge: flags.merge, workers };
+  // A failure on one screen shows the shrunk run, so it is printed last. Any other report is printed as it grows.
+  let isPrintedLast = false;
+  const printPart = (text: string): void => (isPrintedLast ? undefined : print(text));
+  const hooks: ExploreHooks = {
+    search: Object.values(distribution).some((value) => value !== undefined)
+      ? (await import('../../workers/executors/distribute-search.js')).createDistributedSearch(distribution, context)
+      : undefined,
+    onSaved: htmlWriter.add,
+    onExplored(report) {
+      const { stop, tally } = report.exploration;
+      isPrintedLast = isSearchCutToScreen(report, layout);
+      const isFollowedByRuns =
+        !report.exploration.interrupted &&
+        (scenario === undefined || request.shrink === true || request.saveFailures !== undefined);
+      if (isPrintedLast && isFollowedByRuns)
+        console.ticker?.setNotice(formatFindingNotice(report, layoutFor(console, 'err')));
+      // If not even the first seed could be simulated, the error says all that there is to say.
+      if (stop?.reason !== 'not-simulable' || tally.runs > 0) printPart(formatExploreReport(report, layout));
+      if (report.outcome.kind === 'as expected' && scenario && hasUndisturbedWorkload(scenario))
+        console.err(UNDISTURBED_NOTE);
+      // The page is written before shrinking, which the user may interrupt, and again after it.
+      writeHtml(report);
+    },
+    ...createShrinkPrinter(request, printPart, console.program, layout),
+  };
+  const { report, code, error } = await (scenario === undefined
+    ? (isProgram ? exploreWholeProgram : exploreSystem)(file, request, context, hooks)
+    : exploreScenario(scenario, request, context, hooks));
+  console.ticker?.setNotice(undefined);
+  if (isPrintedLast) print(formatExploration(report, layout));
+  else for (const line of formatFailureNeeds(report, layout)) print(`${line}\n`);
+  if (report.shrunk.length > 0) writeHtml(report);
+  if (flags.json === true) console.out(formatExploreJson(report));
+  if (flags.junit !== undefined) writeOutputFile('--junit', flags.junit, renderExploreJunit(report, flags.verbose));
+  if (isOnGithub(console)) printGithubAnnotations(annotateExploration(report), request.out, console);
+  if (error !== undefined) throw error;
+  return code;
+}
+
+/** Throws UsageError if `--workers` comes with a flag that would have no effect. */
+function validateWorkersFlag({ workers, nats, jobs, merge }: ExploreFlags): void {
+  if (workers === undefined) return;
+  if (nats !== undefined)
+    throw new UsageError('--workers cannot be combined with --nats, because workers only simulate.');
+  if (jobs !== undefined) throw new UsageError('--jobs has no effect with --workers. Pass it to "touchstone worker".');
+  if (merge !== undefined) throw new UsageError('--workers cannot be combined with --merge, which runs no seeds.');
+}
+
+const UNDISTURBED_NOTE = `Note: this scenario has neither network delays nor faults, so replicas hardly lag and most bugs stay hidden.
+Add "network: {delay: {exponential: 5ms}}" to it, and then faults.
+`;
+
+/** Applies only to the systems whose protocol the user designs. The others come with scenarios for each of their rules. */
+function hasUndisturbedWorkload({ system, definition, workload, faults, outside, members, source }: Scenario): boolean {
+  if (system !== 'bank' && definition.file === undefined) return false;
+  const { network } = source as { network?: unknown };
+  return workload !== undefined && network === undefined && faults.length === 0 && (outside ?? members) === undefined;
+}

@@ -1,0 +1,143 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { killCliProcesses, startCliProcess } from '../../../../test/support/cli/cli-process.js';
+import { runCli } from '../../../../test/support/cli/run-cli.js';
+import { testUnlessMissing } from '../../../../test/support/external-programs.js';
+import { MISSING_NATS_SERVER, startJetStream } from '../../../../test/support/nats/jetstream.js';
+import { splitCommand } from '../../../app/split-command.js';
+import { discardPooledProcesses } from '../../simulators/lockstep/pool.js';
+import { exploreSeeds } from '../api.js';
+
+const root = mkdtempSync(join(tmpdir(), 'touchstone-explore-system-'));
+const newFolder = () => mkdtempSync(join(root, 'out-'));
+afterAll(() => {
+  killCliProcesses();
+  discardPooledProcesses();
+  rmSync(root, { recursive: true, maxRetries: 3 });
+});
+
+/** An echo node that is wrong in clusters of one size. The pilot and the shipped scenario have three nodes. */
+const ECHO_NODE = `import { createInterface } from 'node:readline';
+let size;
+createInterface({ input: process.stdin }).on('line', (line) => {
+  const { src, dest, body } = JSON.parse(line);
+  const reply = { type: body.type + '_ok', in_reply_to: body.msg_id };
+  if (body.type === 'init') size = body.node_ids.length;
+  else reply.echo = size === Number(process.argv[2]) ? 'wrong' : body.echo;
+  console.log(JSON.stringify({ kind: 'reached', name: 'size ' + size }));
+  console.log(JSON.stringify({ src: dest, dest: src, body: reply }));
+});`;
+writeFileSync(join(root, 'echo.mjs'), ECHO_NODE);
+const wrongWith = (size: number) => `node ${join(root, 'echo.mjs')} ${size}`;
+
+async function explore(...args: string[]) {
+  const { code, out } = await runCli(['explore', ...args, '--json', '--out', newFolder()]);
+  return { code, ...JSON.parse(out) };
+}
+
+const BUGGY = ['echo', '--generate', '--node', wrongWith(5), '--no-shrink'];
+
+/** What must not depend on where the seeds ran. */
+function resultOf({ code, runs, violated, behaviours, reached, covered }: Awaited<ReturnType<typeof explore>>) {
+  return { code, runs, seeds: violated[0].seeds, behaviours, reached, covered };
+}
+
+let lowestFailing: number;
+/** The flags for four seeds, of which the second fails. A seed that runs in processes costs seconds. */
+let seeds: string[];
+let single: Awaited<ReturnType<typeof explore>>;
+beforeAll(async () => {
+  [lowestFailing] = (await explore(...BUGGY, '--first-seed', '1', '--jobs', '1')).violated[0].seeds;
+  seeds = ['--first-seed', String(lowestFailing - 1), '--seeds', '4'];
+  single = await explore(...BUGGY, ...seeds, '--jobs', '1');
+});
+
+test('stops at the lowest failing seed, and the printed command repeats its history', async () => {
+  const all = await explore(...BUGGY, ...seeds, '--no-fail-fast');
+  const [failure] = single.violated;
+  expect([all.runs, all.reached['size 5']]).toEqual([4, all.violated[0].runs]);
+  expect(single).toMatchObject({ code: 1, generated: true, runs: 2 });
+  expect(all.violated[0].seeds[0]).toBe(lowestFailing);
+  expect(failure.scenarios).toEqual([join(dirname(failure.histories[0]), 'scenario.yaml')]);
+  const args = splitCommand(failure.again);
+  const rerun = await runCli([...args.slice(args.indexOf('run')), '--json', '--out', newFolder()]);
+  expect(readFileSync(JSON.parse(rerun.out).runs[0].history, 'utf8')).toBe(readFileSync(failure.histories[0], 'utf8'));
+});
+
+test('parallel jobs and merged shards give the result of one process', async () => {
+  expect(resultOf(await explore(...BUGGY, ...seeds, '--jobs', '2'))).toEqual(resultOf(single));
+  const files = [];
+  for (const part of ['2/2', '1/2']) files.push((await explore(...BUGGY, ...seeds, '--shard', part)).shard.file);
+  expect(resultOf(await explore(...BUGGY, '--merge', ...files))).toEqual(resultOf(single));
+  const other = await runCli(['explore', ...BUGGY, '--nodes', '3', '--out', newFolder(), '--merge', ...files]);
+  expect([other.code, other.err]).toEqual([2, expect.stringContaining('for the same clusters')]);
+});
+
+testUnlessMissing(MISSING_NATS_SERVER)('a worker generates the same scenarios', async () => {
+  const servers = await startJetStream();
+  try {
+    startCliProcess(['worker', servers.url, '--jobs', '1', '--node', wrongWith(5)]);
+    const flags = [...BUGGY, ...seeds, '--no-fail-fast'];
+    expect(resultOf(await explore(...flags, '--workers', servers.url))).toEqual(resultOf(await explore(...flags)));
+    expect(resultOf(await explore(...BUGGY, ...seeds, '--workers', servers.url))).toEqual(resultOf(single));
+  } finally {
+    killCliProcesses();
+    await servers.stop();
+  }
+});
+
+test('the library takes a system, restricts its size, and shrinks by default', async () => {
+  const options = { generate: true, node: wrongWith(5), firstSeed: 1, out: newFolder() };
+  expect(await exploreSeeds('echo', { ...options, seeds: 4, nodes: 3 })).toMatchObject({
+    asExpected: true,
+    reached: { 'size 3': 4 },
+  });
+  expect(await exploreSeeds('echo', options)).toMatchObject({ asExpected: false, shrunk: [{ operations: 1 }] });
+});
+
+test('reports a failure of the pilot run like any other', async () => {
+  const report = await explore('echo', '--generate', '--node', wrongWith(3), '--no-shrink');
+  expect(report).toMatchObject({ code: 1, runs: 1, scenario: expect.stringContaining('pilot') });
+  expect(report.violated[0].histories).toHaveLength(1);
+});
+
+test('a name that matches one scenario still means that scenario', async () => {
+  expect(await explore('echo', '--node', wrongWith(5), '--seeds', '1')).toMatchObject({
+    scenario: 'echo without faults',
+  });
+});
+
+test('takes a system file, and tries stdio if the node does not start on NATS', async () => {
+  const file = join(root, 'mine.yaml');
+  writeFileSync(file, 'name: mine\nextends: bank\n');
+  const flags = ['--node', 'node examples/bank/primary-backup.mjs', '--seeds', '1', '--first-seed', '1', '--no-shrink'];
+  const { out, err } = await runCli(['explore', file, ...flags, '--json', '--out', newFolder()]);
+  expect(err).toContain('starts only on stdio');
+  expect(JSON.parse(out).covered.operations).toBeGreaterThan(0);
+});
+
+test('conform --sim fails if only its generated search does, and ends with the command for a longer one', async () => {
+  const badge = join(root, 'badge.svg');
+  const flags = ['--sim', '--seeds', '1', '--jobs', '1', '--no-shrink', '--out', newFolder()];
+  const conform = (...more: string[]) => runCli(['conform', 'echo', '--node', wrongWith(5), ...flags, ...more]);
+  const { code, out, err } = await conform('--json', '--badge', badge);
+  const { conformance, search } = JSON.parse(out);
+  expect([code, conformance.scenarios.passed, search.runs]).toEqual([1, 1, lowestFailing]);
+  expect(err).toMatch(/explore echo --generate --node '.*' --for 10m\n$/);
+  expect(readFileSync(badge, 'utf8')).toContain('search failed');
+  const baseline = join(root, 'gaps.txt');
+  writeFileSync(baseline, '');
+  expect((await conform('--baseline', baseline)).code).toBe(1);
+});
+
+test.each([
+  [['bank', '--nats'], 'run only in the simulator'],
+  [['bank', '--config', 'acounts=3'], '--config: unknown key "acounts"'],
+  [['bank', '--mutant', 'no-snyc'], 'Did you mean no-sync?'],
+  [['bnak'], 'Did you mean bank?'],
+  [['mutex-ledger/reference-contention', '--nodes', '3'], '--nodes applies only to generated scenarios'],
+])('rejects %j', async (args, why) => {
+  const result = await runCli(['explore', ...args, '--out', newFolder()]);
+  expect(result).toMatchObject({ code: 2, err: expect.stringContaining(why) });
+});

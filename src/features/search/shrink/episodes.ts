@@ -1,0 +1,28 @@
+import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
+import type { History } from '../../../history/history.js';
+import { formatScenarioDuration, parseDuration } from '../../../hosts/node-api/duration.js';
+import type { Episode } from '../../../run/faults/fault.js';
+import type { ScenarioFields } from './candidate.js';
+import { workloadStartTime } from './timeline.js';
+
+/** Returns the episodes that began. `start` is in ns from the start of the workload. */
+export function readEpisodes(log: History): (Episode & { start: number })[] {
+  const origin = workloadStartTime(log);
+  return Array.from(rowsOfKind(log, 'run', 'episode'), (row) => ({
+    ...(log.body(row) as unknown as Episode),
+    start: log.time[row]! - origin,
+  }));
+}
+
+/** Steps have no episodes, so each fault is postponed by as long as the schedule had stood still before it. */
+export function withActualTimes(faults: readonly ScenarioFields[], log: History): ScenarioFields[] {
+  const episodes = readEpisodes(log);
+  function postpone(fields: ScenarioFields, key: string): ScenarioFields {
+    const time = parseDuration(fields[key]) ?? 0;
+    const { from = 0, start = 0 } = episodes.findLast((episode) => episode.from <= time) ?? {};
+    return start === from ? fields : { ...fields, [key]: formatScenarioDuration(time - from + start) };
+  }
+  return faults.map((fault) =>
+    fault.when ? { ...fault, when: postpone(fault.when as ScenarioFields, 'since') } : postpone(fault, 'at'),
+  );
+}

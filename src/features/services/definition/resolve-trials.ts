@@ -1,0 +1,50 @@
+import type { System } from '../../../banks/system/system.js';
+import { traitsOf } from '../../../history/traits.js';
+import type { ScenarioDocument } from '../../../scenario/document.js';
+import { resolveDuration } from '../../../scenario/resolve/durations.js';
+import { isFaultStep } from '../../../scenario/resolve/faults.js';
+import type { OperationStep, ScenarioTrials } from '../../../scenario/scenario.js';
+import type { FieldPath } from '../../../scenario/validate/field-error.js';
+
+type RawMap = Record<string, unknown>;
+type RawTrials = { races?: RawMap[][]; breaks?: RawMap[]; reads?: RawMap[]; readsAfter?: RawMap[]; wait?: string };
+
+export function resolveTrials(
+  document: ScenarioDocument,
+  system: Pick<System, 'spec'> | undefined,
+  resolveRequest: (step: RawMap, path: FieldPath, previous?: OperationStep) => OperationStep,
+): ScenarioTrials {
+  const { value } = document;
+  const { races = [], breaks = [], reads = [], readsAfter, wait, ...settings } = value.trials as RawTrials;
+  const reject = (path: FieldPath, message: string, expected: string) => document.report({ path, message, expected });
+  if (system !== undefined && !traitsOf(system.spec).repliesOnConnections)
+    reject(['trials'], 'trials need a service', 'a system file with "members"');
+  if (system?.spec.checks.includes('compare'))
+    reject(['trials'], 'your checker "compare" replaces the one for trials', 'another name for your checker');
+  if (races.length + breaks.length === 0) reject(['trials'], 'there is nothing to try', '"races" or "breaks"');
+  for (const key of ['workload', 'program', 'faults', 'checks', 'emits', 'finally', 'kept'].filter(
+    (one) => one in value,
+  ))
+    reject([key], `a scenario with trials cannot have "${key}"`, 'two scenarios');
+  if (Array.isArray(value.steps) && value.steps.some(isFaultStep))
+    reject(['steps'], 'trials inject their own faults', 'steps without faults');
+  for (const [i, [a, b]] of races.entries()) {
+    if (a.client === b.client) reject(['trials', 'races', i, 1], 'a client sends one request at a time', 'two clients');
+    if (a.follows) reject(['trials', 'races', i, 0], 'the first request has none to follow', '"follows" in the second');
+  }
+  function resolvePair([a, b]: RawMap[], i: number): OperationStep[] {
+    const first = resolveRequest(a, ['trials', 'races', i, 0]);
+    const second = resolveRequest(b, ['trials', 'races', i, 1], b.follows ? first : undefined);
+    return [first, b.follows ? { ...second, follows: true } : second];
+  }
+  const resolveAll = (steps: RawMap[], ...path: FieldPath) =>
+    steps.map((step, i) => resolveRequest(step, ['trials', ...path, i]));
+  return {
+    ...settings,
+    races: races.map(resolvePair),
+    breaks: resolveAll(breaks, 'breaks'),
+    reads: resolveAll(reads, 'reads'),
+    ...(readsAfter !== undefined && { readsAfter: resolveAll(readsAfter, 'readsAfter') }),
+    ...(wait !== undefined && { wait: resolveDuration(document, ['trials', 'wait'], wait) }),
+  };
+}

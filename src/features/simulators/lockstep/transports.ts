@@ -1,0 +1,39 @@
+import { formatInputLine } from '../../../hosts/stdio/input-line.js';
+import { createStdoutReader } from '../../../hosts/stdio/stdout-reader.js';
+import { hintAtNats, hintAtStdio } from '../../../hosts/stdio/transport-hints.js';
+import { LinkError, stepWords } from './frames.js';
+import type { LinkedNode, LinkTransport } from './link-kind.js';
+import { refuseInLanguageLink } from './refusal.js';
+
+const NATIVE_OUTPUT = 'Native libraries do that. Use the ordinary output functions of the language.';
+
+/** The program reads messages from stdin and writes them to stdout, one on each line. */
+export function createStdioTransport({ command, context, output, step }: LinkedNode): LinkTransport {
+  const stdout = createStdoutReader(context.node, output.publish);
+  return {
+    deliver: (delivery, bytes) =>
+      step(stepWords('deliver', context.clock, context.now(), delivery), formatInputLine(delivery, bytes)),
+    readStdout: ({ payload }) => stdout.read(payload),
+    reviewDirectOutput(text) {
+      if (output.hasPublished() || !/^\s*\{.*"in_reply_to"/m.test(text)) return;
+      // The node would otherwise be accused of not replying.
+      const why = 'it writes to stdout in a way that the simulator cannot intercept';
+      context.fail(refuseInLanguageLink(command, why, NATIVE_OUTPUT));
+    },
+    explainMissingReply: (hasFailed) =>
+      hintAtNats(output.log.tail()) ?? (hasFailed ? undefined : stdout.explainMissingReply()),
+  };
+}
+
+/** The link gets each message as it is, in a frame. */
+export function createFrameTransport({ context, output, step }: LinkedNode): LinkTransport {
+  return {
+    deliver: (delivery, bytes) => step(stepWords('deliver', context.clock, context.now(), delivery), bytes),
+    readStdout() {
+      throw new LinkError('sent "stdout", although the transport is not stdio');
+    },
+    // A program that is still running in the simulator has subscribed, or waits for something else.
+    explainMissingReply: (hasFailed, hasEnded) =>
+      output.hasPublished() || !hasEnded ? undefined : hintAtStdio(hasFailed, output.log.tail()),
+  };
+}

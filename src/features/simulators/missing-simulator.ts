@@ -1,0 +1,35 @@
+import { existsSync } from 'node:fs';
+import { relative, resolve } from 'node:path';
+import { NotSimulableError } from '../../hosts/sim/not-simulable-error.js';
+import { findUnsupportedFault } from '../../run/unsupported-faults.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import { quoteForSh } from '../../support/quote-for-sh.js';
+import { whyOnlySimulated } from '../clusters/members/requirements.js';
+import { whyNoSimulator } from './native/availability.js';
+
+/** Throws NotSimulableError, with the commands that work instead, if this machine cannot simulate the scenario's members. */
+export function ensureMembersSimulable(scenario: Scenario): void {
+  const { members, file, definition, isRecorded } = scenario;
+  const member = members?.nodes[0];
+  const why = member && whyNoSimulator();
+  if (why === undefined) return;
+  const format = (path: string) => quoteForSh(relative('', path));
+  const lines = [`the member ${member} cannot be simulated. ${why}`];
+  if (!isRecorded && existsSync(file) && resolve(file) !== definition.file && !findUnsupportedFault('nats', scenario))
+    lines.push('To run this scenario in real time:', `  npx touchstone run ${format(file)} --nats embedded`);
+  if (whyOnlySimulated(members!) === undefined)
+    lines.push(
+      'To test the system in real time:',
+      `  npx touchstone conform ${definition.file === undefined ? definition.name : format(definition.file)}`,
+    );
+  throw new NotSimulableError(lines.join('\n'), false);
+}
+
+/** Returns the note for a real-time run of a scenario that asks for the simulator. */
+export function noteRealTimeRun({ host, trials }: Scenario): string[] {
+  if (host !== 'sim') return [];
+  const meaning = trials
+    ? 'Its trials aim at the same steps'
+    : 'A pass is weaker evidence, because the schedule of a simulated failure does not repeat';
+  return [`the scenario has "host: sim", but ran in real time. ${meaning}`];
+}

@@ -1,0 +1,14 @@
+import { isHarnessRead } from '../../history/raw-requests.js';
+import type { Body } from '../../hosts/node-api/message.js';
+import type { SingleRequestOperation } from './operation.js';
+
+/** Builds the operation of a `raw` step. Its reply is no result for the checkers, because the request may have been invalid. */
+export function createRawOperation(body: Body): SingleRequestOperation {
+  return {
+    says: 'send a request as it is written',
+    arguments: {},
+    draw: () => ({}),
+    request: () => body,
+    outcome: () => (isHarnessRead(body) ? { result: {} } : undefined),
+  };
+}

@@ -1,0 +1,104 @@
+import type { Resharder } from '../../banks/system/resharding.js';
+import type { MemberSupervisor } from '../../features/clusters/supervision/member-supervisor.js';
+import type { Timer } from '../../hosts/node-api/program.js';
+import type { EarlierResults } from '../clients/earlier-results.js';
+import type { ClientOperation } from '../clients/operation.js';
+import type { RunPlacement } from '../clients/placement.js';
+import type { ClientSession } from '../clients/session.js';
+import type { NodeAliases } from '../faults/aliases.js';
+import type { Episode, PlannedFault, WaitCondition } from '../faults/fault.js';
+import type { Patience } from '../patience.js';
+import type { RunContext } from '../runner/run-context.js';
+import type { ProbeInterpreter } from './calm-replies.js';
+
+/**
+ * Decides which operations the clients perform, and when. The runner starts its driver once all nodes are ready, and moves
+ * on to settling and the final reads when the driver is done. The clients themselves are listed in the run's header.
+ */
+export interface ClientDriver {
+  /** The total number of operations, for progress reports. Omitted if it is not known in advance. */
+  readonly plannedOperations?: number | undefined;
+  /** The optional features that the operations need. If a node lacks one, the driver is not started. */
+  readonly requiredFeatures?: readonly string[];
+  /** Describes how far the driver is, for progress reports, if the number of operations does not show that. */
+  stage?(): string | undefined;
+  /** Starts issuing operations. Must call `done` when there will be no more, and may do so before returning. */
+  start(context: DriverContext, done: () => void): void;
+  /** Replaces `given` and `start`, for a driver that prepares the members' state itself. The run ends at `done`, without final reads. */
+  takeOver?(ports: MemberRunPorts, done: () => void): void;
+  /**
+   * Called if the run is aborted or ends early after `start` and before `done`. From then on, `perform` ignores new
+   * operations and never calls back. A driver needs this only to release resources, such as timers or standard input.
+   */
+  cancel?(): void;
+}
+
+/** What it takes to prepare the state of a run's members, and to watch their traffic. */
+export interface MemberRunPorts {
+  run: RunContext;
+  context: DriverContext;
+  members: MemberSupervisor;
+  /** Absent if the scenario has no `given`. */
+  givenSession: ClientSession | undefined;
+}
+
+/** What a driver needs in order to generate and time operations. */
+export interface WorkloadContext {
+  seed: number;
+  nodes: readonly string[];
+  accounts: readonly string[];
+  placement: RunPlacement;
+  /** The system's operations, by name. */
+  operations: Readonly<Record<string, ClientOperation>>;
+  /** The system's configuration, for the generators of arguments. */
+  config?: Readonly<Record<string, unknown>>;
+  /** Required if a request has references. */
+  results?: EarlierResults | undefined;
+  /** The ordinals below this, and thus their unique values, belong to `given`. */
+  firstOrdinal?: number | undefined;
+  /** Returns the host's real or virtual time, in ns. */
+  now(): number;
+  schedule(time: number, action: () => void): Timer;
+}
+
+/** A driver's view of the run. */
+export interface DriverContext extends WorkloadContext {
+  isRealTime?: boolean;
+  /** The clients, by name. Each performs one operation at a time. */
+  clients: ReadonlyMap<string, Pick<ClientSession, 'perform'>>;
+  /** Present if the run has the client `admin`, which `clients` does not include. */
+  resharder?: Resharder | undefined;
+  /** Calls `then` once the system has settled, or with false when the scenario's `limits.settle` expires. */
+  awaitSettled(then: (settled: boolean) => void): void;
+  /** Calls `then` with the node that meets the condition, or with undefined when `limits.settle` expires. */
+  awaitCondition(condition: WaitCondition, then: (node: string | undefined) => void): void;
+  /** Sends `init` again, unless the node uses stdio. */
+  probe(node: string): void;
+  /** Records that the driver gives up before its last operation. The run then cannot pass. */
+  recordStuck(why: string): void;
+  patience?: Patience | undefined;
+  /** Starts the faults of an episode. Those of a workload without episodes start with the driver. */
+  beginEpisode(episode: Episode): void;
+  /** Begins no more faults of the episode, and calls `then` once those that have begun are over. */
+  endEpisode(then: () => void): void;
+  /** Ends the run if it is already certain to fail. Returns whether its workload is over. */
+  stopIfViolated(): boolean;
+  /** Ends all faults for good, and calls `then` once they are over. */
+  beginCalm(then: () => void): void;
+  /** Says what a reply in a calm phase shows. Without it, any error counts as an answer. */
+  interpretProbe?: ProbeInterpreter;
+  /** Records the end of the warm-up. */
+  recordWarmedUp(): void;
+  /** Records that this many operations were due but never started. */
+  recordSkipped(operations: number, why: string): void;
+  /** Begins or ends the scenario's fault with this number. */
+  toggleFault(what: 'begin' | 'end', fault: number, aliases?: NodeAliases): void;
+  /** Calls `then` when the commands that begin or end outside faults have finished, which may be at once. */
+  awaitFaults(then: () => void): void;
+  /** Adds a fault that the scenario did not have when the run started. Only a live run may do that. */
+  addFault(fault: PlannedFault): void;
+  /** Returns the nodes and client processes that do not support an optional feature. */
+  findLacking(feature: string): string[];
+  /** Returns the number of events recorded so far. */
+  eventCount(): number;
+}

@@ -1,0 +1,208 @@
+import type { Resharder } from '../../banks/system/resharding.js';
+import { ADMIN_CLIENT } from '../../history/event.js';
+import { sourceOfReference } from '../../history/references.js';
+import type { OperationStep, ReshardingStep, ScenarioStep, UntilStep } from '../../scenario/scenario.js';
+import { type ClientOperation, nodesServing } from '../clients/operation.js';
+import type { RunPlacement } from '../clients/placement.js';
+import { createRawOperation } from '../clients/raw-operation.js';
+import type { ClientSession, OperationCompletion } from '../clients/session.js';
+import { listStepOperations } from '../expectations.js';
+import { type NodeAliases, replaceAliases } from '../faults/aliases.js';
+import type { WaitCondition } from '../faults/fault.js';
+import type { DriverContext } from './driver.js';
+
+export interface StepExecutorPorts {
+  sessions: ReadonlyMap<string, Pick<ClientSession, 'perform'>>;
+  operations: Readonly<Record<string, ClientOperation>>;
+  placement: RunPlacement;
+  results?: DriverContext['results'];
+  /** Required if there is a `move` or `reshard` step. */
+  resharder?: Resharder | undefined;
+  /** Calls `then` after `ns` nanoseconds. */
+  wait(ns: number, then: () => void): void;
+  untilSettled(then: () => void): void;
+  probe: DriverContext['probe'];
+  /** See DriverContext.awaitCondition. */
+  until(condition: WaitCondition, then: (node: string | undefined) => void): void;
+  /** Begins or ends the fault with this number. */
+  toggleFault(what: 'begin' | 'end', fault: number, aliases: NodeAliases): void;
+  /** See DriverContext.awaitFaults. */
+  awaitFaults(then: () => void): void;
+}
+
+export interface StepPorts extends StepExecutorPorts {
+  /** Reports that the remaining steps are skipped. */
+  onStuck(why: string): void;
+  onStepDone(step: number): void;
+}
+
+export function stepExecutorPortsOf(context: DriverContext): StepExecutorPorts {
+  return {
+    sessions: context.clients,
+    operations: context.operations,
+    placement: context.placement,
+    results: context.results,
+    resharder: context.resharder,
+    wait: (ns, then) => void context.schedule(context.now() + ns, then),
+    untilSettled: context.awaitSettled,
+    probe: context.probe,
+    until: context.awaitCondition,
+    toggleFault: context.toggleFault,
+    awaitFaults: context.awaitFaults,
+  };
+}
+
+/** Runs the steps of one run, one after another. It keeps their aliases and background operations. */
+export interface StepExecutor {
+  /** Runs a step, and calls `then` when the next one may start. `then` may be called before this returns. */
+  run(step: ScenarioStep, then: (outcome?: UntilOutcome) => void): void;
+  /** Call after the last step. Calls `done` when all background operations have finished. */
+  finish(done: () => void): void;
+}
+
+/** The node that met the condition of an `until` step, or a description of the condition if the step timed out. */
+export type UntilOutcome = { node: string } | { awaited: string };
+
+/** Runs a scenario's steps in order. Calls `done` when the last step and all background operations have finished. */
+export function runSteps(steps: readonly ScenarioStep[], ports: StepPorts, done: () => void): void {
+  const executor = createStepExecutor(ports);
+
+  function runStep(index: number): void {
+    const step = steps[index];
+    if (step === undefined) return executor.finish(done);
+    executor.run(step, (outcome) => {
+      if (outcome !== undefined && 'awaited' in outcome) {
+        ports.onStuck(`step ${index + 1} timed out waiting for ${outcome.awaited}`);
+        return executor.finish(done);
+      }
+      ports.onStepDone(index);
+      runStep(index + 1);
+    });
+  }
+
+  runStep(0);
+}
+
+/** The operations of a `together` step run concurrently, each after its own delay. */
+export function createStepExecutor(
+  ports: StepExecutorPorts,
+  onCompletion?: (step: OperationStep, completion: OperationCompletion | undefined) => void,
+): StepExecutor {
+  const aliases = new Map<string, string>();
+  /** The unfinished operations of each client. The first one is in progress. */
+  const queues = new Map<string, (() => void)[]>();
+  /** The operations that have not ended, in the order of their steps, with what waits for each result. */
+  const waiters = new Map<OperationStep, (() => void)[]>();
+  /** Counts the background operations, and the sequence of steps itself. */
+  let unfinished = 1;
+  let onFinished: () => void;
+
+  function finishOne(): void {
+    if (--unfinished === 0) onFinished();
+  }
+
+  function run(step: ScenarioStep, then: (outcome?: UntilOutcome) => void): void {
+    for (const one of listStepOperations(step)) waiters.set(one, []);
+    if ('wait' in step) ports.wait(step.wait, then);
+    else if ('until' in step) step.until === 'settled' ? ports.untilSettled(() => then()) : runUntil(step, then);
+    else if ('together' in step) runTogether(step.together, then);
+    else if ('probe' in step) {
+      ports.probe(step.probe);
+      ports.untilSettled(() => then());
+    } else if ('disturb' in step) {
+      ports.toggleFault(step.disturb, step.fault, aliases);
+      ports.awaitFaults(then);
+    } else if (step.background) {
+      unfinished++;
+      start(step, finishOne);
+      then();
+    } else start(step, then);
+  }
+
+  function start(step: OperationStep | ReshardingStep, then: () => void): void {
+    if ('client' in step) perform(step, then);
+    else if ('move' in step) enqueue(ADMIN_CLIENT, then, (finish) => ports.resharder!.move(step.move, finish));
+    else enqueue(ADMIN_CLIENT, then, (finish) => ports.resharder!.reshard(step.reshard, finish));
+  }
+
+  function runUntil({ until, as, others = [] }: UntilStep, then: (outcome: UntilOutcome) => void): void {
+    const condition = replaceAliases(until, aliases);
+    ports.until(condition, (node) => {
+      const candidates = 'role' in condition ? condition.among.filter((other) => other !== node) : [];
+      if (node === undefined) return then({ awaited: describeCondition(condition) });
+      if (as !== undefined) aliases.set(as, node);
+      // Two aliases in `among` may stand for the holder, which leaves fewer other nodes than names.
+      for (const [i, name] of others.entries()) aliases.set(name, candidates[i] ?? node);
+      then({ node });
+    });
+  }
+
+  function runTogether(operations: readonly OperationStep[], then: () => void): void {
+    let open = operations.length;
+    for (const step of operations) {
+      const begin = () => perform(step, () => --open === 0 && then());
+      if (step.after === undefined) begin();
+      else ports.wait(step.after, begin);
+    }
+  }
+
+  /** Starts an operation as soon as its client is free, and its references have values or can no longer get any. */
+  function perform(step: OperationStep, then: () => void): void {
+    const { client, operation: name, references = [] } = step;
+    const { at, args } = replaceAliases({ at: step.at, args: step.arguments }, aliases);
+    const operation = step.raw === undefined ? ports.operations[name]! : createRawOperation(step.raw);
+    enqueue(client, then, function send(finish) {
+      const serving = step.isRouted ? nodesServing(operation, args, ports.placement.of(client)) : undefined;
+      const node = serving === undefined || serving.includes(at) ? at : serving[0]!;
+      const written = { at: node, name, operation, arguments: args };
+      const request = ports.results?.fill(written, references) ?? written;
+      if (!('why' in request))
+        return ports.sessions.get(client)!.perform(request, (completion) => end(step, finish, completion));
+      const source = findOpenSource(step, sourceOfReference(request.from));
+      if (source !== undefined) return void waiters.get(source)!.push(() => send(finish));
+      ports.results!.recordMissing(request, client);
+      end(step, finish);
+    });
+  }
+
+  /** A step waits only for earlier ones, so that no two wait for each other. */
+  function findOpenSource(step: OperationStep, source: string): OperationStep | undefined {
+    const open = [...waiters.keys()];
+    return open.slice(0, open.indexOf(step)).find(({ as, operation }) => as === source || operation === source);
+  }
+
+  function end(step: OperationStep, finish: () => void, completion?: OperationCompletion): void {
+    if (step.as !== undefined) ports.results?.remember(step.operation, completion, step.as);
+    onCompletion?.(step, completion);
+    for (const resume of waiters.get(step) ?? []) ports.wait(0, resume);
+    waiters.delete(step);
+    finish();
+  }
+
+  function enqueue(client: string, then: () => void, work: (finish: () => void) => void): void {
+    const queue = queues.get(client) ?? [];
+    queues.set(client, queue);
+    queue.push(() =>
+      work(() => {
+        queue.shift();
+        queue[0]?.();
+        then();
+      }),
+    );
+    if (queue.length === 1) queue[0]!();
+  }
+
+  return {
+    run,
+    finish(done) {
+      onFinished = done;
+      finishOne();
+    },
+  };
+}
+
+function describeCondition(condition: WaitCondition): string {
+  if ('role' in condition) return `one of ${condition.among.join(', ')} to report that it is the ${condition.role}`;
+  const fields = Object.entries(condition.pattern).map(([key, value]) => `${key}: ${value}`);
+  return `{${fields.join(', ')}}`;
+}

@@ -1,0 +1,116 @@
+import type { System } from '../banks/system/system.js';
+import { recordedScenarioSource } from '../features/clusters/outside/scenario.js';
+import type { WholeProgram } from '../features/courses/program/whole-program.js';
+import { ADMIN_CLIENT, GIVEN_CLIENT } from '../history/event.js';
+import { GROUPED_HISTORY_FORMAT, type Header, HISTORY_FORMAT } from '../history/header.js';
+import { REVISION } from '../history/revision.js';
+import { traitsOf } from '../history/traits.js';
+import { usesStdio } from '../hosts/node-api/transport.js';
+import { conditionsOf, faultModelOf } from '../scenario/conditions.js';
+import { listTrialRequests, type PlannedNode, type Scenario } from '../scenario/scenario.js';
+import { VERSION } from '../support/package-root.js';
+import { listStepOperations } from './expectations.js';
+import { recordSystem } from './recorded-system.js';
+
+/**
+ * Builds the first line of a run's history. A simulation derives `run` from the seed to keep its bytes reproducible.
+ */
+export function createRunHeader(
+  scenario: Scenario,
+  system: System,
+  where: Pick<Header, 'run' | 'host' | 'identities' | 'native' | 'adapterSimulator' | 'timerSlack' | 'date'>,
+): Header {
+  const nodes = scenario.nodes.map((node) => node.id);
+  // Only the input of a whole program describes its bank.
+  const bank = scenario.program ? undefined : system;
+  const groups = bank?.groups?.(scenario.config, nodes);
+  const { harness, services } = traitsOf(system.spec);
+  const recorded = recordSystem(system);
+  return {
+    touchstone: 'history',
+    format: groups === undefined ? HISTORY_FORMAT : GROUPED_HISTORY_FORMAT,
+    tool: VERSION,
+    run: where.run,
+    sealed: true,
+    host: where.host,
+    system: scenario.system,
+    ...recorded,
+    ...(scenario.tolerates && { spec: { ...recorded.spec, tolerates: faultModelOf(scenario) } }),
+    config: scenario.config,
+    accounts: bank?.accounts(scenario.config, nodes) ?? {},
+    ...(groups && { groups }),
+    nodes,
+    clients: [
+      ...scenarioClients(scenario),
+      ...(hasAdminClient(scenario) ? [ADMIN_CLIENT] : []),
+      ...(scenario.given ? [GIVEN_CLIENT] : []),
+    ],
+    ...(services.length > 0 && { harness, services: [...services] }),
+    seed: scenario.seed,
+    checks: scenario.checks,
+    conditions: conditionsOf(scenario),
+    scenario: scenario.live === undefined ? recordedScenarioSource(scenario) : null,
+    workloadRevision: REVISION,
+    ...(scenario.limits.patience !== undefined && { patience: scenario.limits.patience }),
+    ...(where.native && { native: where.native }),
+    ...(where.adapterSimulator && { adapterSimulator: where.adapterSimulator }),
+    ...(where.timerSlack !== undefined && { timerSlack: where.timerSlack }),
+    ...(where.date && { date: where.date }),
+    identities: where.identities,
+  };
+}
+
+/** Returns whether the run needs the client `admin`, which is built in even if the others are the user's program. */
+export function hasAdminClient({ workload, steps = [], live }: Scenario): boolean {
+  if (live !== undefined) return live.hasAdmin;
+  return workload?.reshard !== undefined || steps.some((step) => 'move' in step || 'reshard' in step);
+}
+
+/** Whether a client of the run is none of the scenario's own. */
+export function isAuxiliaryClient(scenario: Scenario, client: string): boolean {
+  return client === GIVEN_CLIENT ? scenario.given !== undefined : client === ADMIN_CLIENT && hasAdminClient(scenario);
+}
+
+/** Returns the scenario's own clients in order of first appearance. */
+export function scenarioClients(scenario: Scenario): string[] {
+  if (scenario.live !== undefined) return scenario.live.clients;
+  if (scenario.workload !== undefined) {
+    return Array.from({ length: scenario.workload.clients }, (_, index) => `c${index + 1}`);
+  }
+  const names = new Set(scenario.trials?.clients);
+  for (const step of scenario.steps ?? []) {
+    if ('together' in step) for (const { client } of step.together) names.add(client);
+    else if ('client' in step) names.add(step.client);
+  }
+  for (const { client } of listTrialRequests(scenario.trials)) names.add(client);
+  return [...names];
+}
+
+/** Returns everything that a host must run: the nodes, and the clients if they are the user's program. */
+export function scenarioProcesses(scenario: Scenario): PlannedNode[] {
+  return [...scenario.nodes, ...listProcessClients(scenario).map((id) => ({ id, run: scenario.client! }))];
+}
+
+/** Returns the clients that run as the user's program. One with a `raw` step is built in, because a program builds its own requests. */
+export function listProcessClients(scenario: Scenario): string[] {
+  if (scenario.client === undefined) return [];
+  const rawSteps = (scenario.steps ?? []).flatMap(listStepOperations).filter(({ raw }) => raw !== undefined);
+  return scenarioClients(scenario).filter((id) => rawSteps.every(({ client }) => client !== id));
+}
+
+/** Returns what a host must run if the scenario is of a whole program. */
+export function wholeProgramOf({ program, nodes: [node] }: Scenario): WholeProgram | undefined {
+  return program && 'command' in node!.run
+    ? { ...program, command: node.run.command, inheritEnv: node.run.inheritEnv }
+    : undefined;
+}
+
+/** Returns the IDs of the nodes that use stdio. */
+export function stdioNodesOf({ nodes }: Pick<Scenario, 'nodes'>): Set<string> {
+  return new Set(nodes.filter(({ run }) => usesStdio(run)).map(({ id }) => id));
+}
+
+/** Returns whether some process of a run in real time uses NATS. */
+export function needsBroker({ nodes, client }: Pick<Scenario, 'nodes' | 'client'>): boolean {
+  return client !== undefined || !nodes.every(({ run }) => usesStdio(run));
+}

@@ -1,0 +1,112 @@
+import { relative, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { type Checker, CheckerError } from '../../checkers/core/checker.js';
+import { adaptCustomChecker } from '../../checkers/core/custom-checker.js';
+import { CHECKERS, isBuiltInChecker } from '../../checkers/registry.js';
+import { SYSTEMS } from '../banks/registry.js';
+import type { System } from '../banks/system/system.js';
+import type { SetupPlace } from '../features/clusters/adapter/api/members.js';
+import { addMemberSecrets, addRequestSecrets } from '../features/clusters/members/cluster-layout.js';
+import { readServerVersion } from '../features/clusters/members/requirements.js';
+import { listSetupProblems } from '../features/clusters/members/setup-problems.js';
+import type { ScenarioRegistries } from '../scenario/registries.js';
+import type { NodeRun, Scenario } from '../scenario/scenario.js';
+import { isSystemPath, loadSystemFile } from '../scenario/system-file/load.js';
+
+/** The built-in checkers, with their options and rules. */
+export const CHECKER_REGISTRY: ScenarioRegistries['checkers'] = Object.fromEntries(
+  Object.values(CHECKERS).map(({ name, says, options, rules }) => [
+    name,
+    { says, options, rules: Object.keys(rules) } as const,
+  ]),
+);
+
+const MACHINE = {
+  readVersion: readServerVersion,
+  // The host is not known yet, and the checks for real time assume less.
+  listSetupProblems: (place: SetupPlace) => listSetupProblems(place, false),
+};
+
+const systemsByPath = new Map<string, System>();
+
+/**
+ * Loads a system file, once per process. This runs the user's code, so `path` must come from the command line or from a
+ * scenario file, never from a history. Throws ScenarioError or CheckerError.
+ */
+export function openSystemFile(path: string): System {
+  const file = resolve(path);
+  const system = systemsByPath.get(file) ?? {
+    ...loadSystemFile(file, { checkers: CHECKER_REGISTRY }, MACHINE),
+    file,
+  };
+  ownCheckersOf(system);
+  addMemberSecrets(system.cluster?.members);
+  addRequestSecrets(system.cluster?.requests);
+  systemsByPath.set(file, system);
+  return system;
+}
+
+/** Returns the built-in system with this name, or the system in the file with this path. */
+export function findSystem(nameOrPath: string): System | undefined {
+  if (isSystemPath(nameOrPath)) return openSystemFile(nameOrPath);
+  return Object.hasOwn(SYSTEMS, nameOrPath) ? SYSTEMS[nameOrPath] : undefined;
+}
+
+export function isBuiltInSystem(system: System): boolean {
+  return SYSTEMS[system.name] === system;
+}
+
+/** Returns the argument with which `findSystem` finds the system in another process. */
+export function systemLocator(system: System): string {
+  return system.file ?? system.name;
+}
+
+/** Returns the value of `system:` for a scenario file in `folder`. By default it is valid on the command line too. */
+export function systemReference({ name, file }: System, folder = '.'): string {
+  if (file === undefined) return name;
+  const path = relative(folder, file);
+  return path.startsWith('../') ? path : `./${path}`;
+}
+
+/** Whether a node runs the command from the system's definition, rather than one from a scenario or a flag. */
+export function isSystemCommand({ node }: System, run: NodeRun): boolean {
+  return isDeepStrictEqual(run, node);
+}
+
+const checkersBySystem = new WeakMap<System, ReadonlyMap<string, Checker>>();
+
+/** Returns the system's own checkers by name. Throws CheckerError if one is invalid. */
+export function ownCheckersOf(system: System): ReadonlyMap<string, Checker> {
+  const known = checkersBySystem.get(system);
+  if (known !== undefined) return known;
+  const checkers = new Map<string, Checker>();
+  for (const [index, candidate] of (system.checkers ?? []).entries()) {
+    const label = `checker ${candidate?.name ?? index + 1} of ${system.name}`;
+    const checker = adaptCustomChecker(candidate, label);
+    if (isBuiltInChecker(checker.name) || checkers.has(checker.name))
+      throw new CheckerError(`${label} has the name of another checker. Rename it.`);
+    checkers.set(checker.name, checker);
+  }
+  checkersBySystem.set(system, checkers);
+  return checkers;
+}
+
+/** Whether one of the system's own checkers consists of rules that are plain functions. */
+export function hasRules(system: System): boolean {
+  return [...ownCheckersOf(system).values()].some(({ acceptsFinalReads }) => acceptsFinalReads !== undefined);
+}
+
+/** A scenario without functions, which can be sent to a worker. */
+export type PortableScenario = Omit<Scenario, 'definition'> & { definition: string };
+
+export function toPortableScenario(scenario: Scenario): PortableScenario {
+  return { ...scenario, definition: systemLocator(scenario.definition) };
+}
+
+export function fromPortableScenario(scenario: PortableScenario): Scenario {
+  const definition = findSystem(scenario.definition)!;
+  // Each message to a worker brings a new copy of the members, but what is known about them is kept by their identity.
+  const section = definition.cluster?.members;
+  const isCopy = section !== undefined && isDeepStrictEqual(scenario.members?.members, section);
+  return { ...scenario, definition, ...(isCopy && { members: { ...scenario.members!, members: section } }) };
+}

@@ -1,0 +1,69 @@
+import type { CapturedTraffic } from '../features/clusters/traffic/exchange.js';
+import type { NetworkTap } from '../features/simulators/network/tap.js';
+import type { Header } from '../history/header.js';
+import type { ExternalNodes, JoinEvent } from '../hosts/process/join/external-nodes.js';
+import type { NodeOutput } from '../hosts/sim/simulator.js';
+import type { Scenario } from '../scenario/scenario.js';
+import type { CheckOverrides } from './check-run.js';
+import type { ScenarioDriver } from './drivers/scenario-driver.js';
+import type { RunResult } from './result.js';
+import type { RunProgress } from './runner/progress.js';
+import type { RunnerOptions } from './runner/runner.js';
+import type { Simulation, SimulationOutcome, SnapshotOption } from './simulate.js';
+
+export interface ScenarioRunOptions extends SnapshotOption {
+  host: { kind: 'sim' } | { kind: 'nats'; broker: string; external?: ExternalNodes };
+  /** The folder in which the run's own folder is created. */
+  out: string;
+  /** Checking options that apply in addition to the scenario's. */
+  checkOverrides?: CheckOverrides;
+  /** Receives one-line status updates. While nodes run, `progress` has the figures behind the text. */
+  onProgress?(text: string, progress?: RunProgress): void;
+  /** Receives a sentence that the user should see at once. It is not escaped. */
+  onNotice?(text: string): void;
+  /** Receives the tickets of external nodes, and the news of their joining. */
+  onJoin?(event: JoinEvent): void;
+  /** Aborts the run. Its history is sealed as unsettled. */
+  signal?: AbortSignal;
+  /** This run as a worker or shared members have performed it. It is saved, and not performed again. */
+  recorded?: RecordedSimulation | undefined;
+  /** Decodes and saves the members' traffic even if it passes. */
+  keepsTraffic?: boolean | undefined;
+  /** The file for the packets of a simulation. */
+  pcap?: string | undefined;
+  /** Watches the traffic of real members, which therefore get proxies. */
+  tap?: NetworkTap;
+}
+
+/** A finished run. */
+export interface RecordedSimulation {
+  history: Uint8Array;
+  outcome: SimulationOutcome;
+  /** How long it took in real time. */
+  seconds: number;
+  /** Decoding is costly, so it is left until the traffic is needed. */
+  readTraffic?(): CapturedTraffic;
+  /** Present if it has been checked too. The history is then not parsed again. */
+  checked?: Pick<RunResult, 'checks' | 'unmet' | 'verdict' | 'asExpected' | 'log'> | undefined;
+}
+
+/** Supplies the steps of a run and watches it. By default, the scenario has all steps and nothing watches. */
+export interface RunControl {
+  driver: ScenarioDriver;
+  /** Returns the recorder to use in place of this one. */
+  wrapRecorder?(recorder: RunnerOptions['recorder']): RunnerOptions['recorder'];
+  /** Called when the nodes have been launched. */
+  onStart?(run: StartedRun): void;
+  /** Returns a promise while the driver is waiting for a step. A simulation stands still until it resolves. */
+  whileIdle?(): Promise<void> | undefined;
+  /** Called when the history is sealed and all processes have stopped. Returns the scenario to check it against. */
+  onSealed?(): Scenario;
+}
+
+export interface StartedRun {
+  path: string;
+  header: Header;
+  runner: Simulation['runner'];
+  /** Returns what simulated programs have printed so far. */
+  readOutput?(): readonly NodeOutput[];
+}

@@ -1,0 +1,219 @@
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { customAlphabet } from 'nanoid';
+import { concludeIncomplete } from '../../checkers/core/obligations/conclude.js';
+import { hasServerErrorNote } from '../../checkers/core/verdict.js';
+import { openPcapFile } from '../features/clusters/capture/pcap-file.js';
+import { omitStateTraffic, startTrafficCapture, writeTraffic } from '../features/clusters/capture/run-tap.js';
+import { withOutsideSystem } from '../features/clusters/outside/scenario.js';
+import { chooseProxyUse } from '../features/clusters/setup/proxy-use.js';
+import { maskUnlessChecked } from '../features/courses/program/hosts/program-io.js';
+import { joinTaps, type NetworkTap } from '../features/simulators/network/tap.js';
+import { readHistoryFile } from '../history/io/read.js';
+import { fileSink } from '../history/io/recorder/sinks.js';
+import { LinkLimitError, NotSimulableError } from '../hosts/sim/not-simulable-error.js';
+import type { NodeOutput } from '../hosts/sim/simulator.js';
+import type { Scenario } from '../scenario/scenario.js';
+import { ScenarioError } from '../scenario/scenario-error.js';
+import { isAutomaticSimulator } from '../scenario/simulator-choice.js';
+import { withErrorPath } from '../support/error-path.js';
+import { slugify } from '../support/slug.js';
+import { checkRun } from './check-run.js';
+import { createScenarioDriver } from './drivers/scenario-driver.js';
+import { RunNotStartedError } from './not-started-error.js';
+import { sinkRecorderFactory } from './recording.js';
+import type { RunResult } from './result.js';
+import type { RunControl, ScenarioRunOptions } from './run-options.js';
+import { runProcesses, withBroker } from './run-processes.js';
+import { reportProgress } from './runner/progress.js';
+import { advanceInSlices, type SimulationOutcome, startSimulation } from './simulate.js';
+import type { InterruptedRun } from './simulation-watch.js';
+import { findFaultUnsupportedBy } from './unsupported-faults.js';
+
+const newRunId = customAlphabet('0123456789abcdefghijklmnopqrstuvwxyz', 12);
+const HISTORY_FILE = 'history.jsonl';
+
+let onHistoryPath: ((path: string) => void) | undefined;
+
+/** Passes the path of each history to `observer` before its run starts, for a process that may be killed during a run. */
+export function observeHistoryPaths(observer: (path: string) => void): void {
+  onHistoryPath = observer;
+}
+
+/**
+ * Runs a scenario, records it to `<out>/<scenario>-<run>/history.jsonl`, seals the history, and then checks it. A failure
+ * of the broker or of an outside command is returned as `broken`. Throws ScenarioError before starting if the host does not support one of the faults.
+ */
+export async function runScenario(
+  scenario: Scenario,
+  options: ScenarioRunOptions,
+  control: RunControl = { driver: createScenarioDriver(scenario) },
+): Promise<RunResult> {
+  const sim = options.host.kind === 'sim';
+  rejectUnsupportedFaults(scenario, options.host);
+  const run = nameRun(scenario, options.host);
+  const folder = createRunFolder(options.out, scenario, run);
+  const path = join(folder, HISTORY_FILE);
+  onHistoryPath?.(path);
+  const base = { scenario, seed: scenario.seed, host: options.host.kind };
+  const cleanups: RunCleanup[] = [];
+  const { recorded } = options;
+  const isCaptured = recorded === undefined && (sim || chooseProxyUse(scenario, options.tap !== undefined));
+  const capture = isCaptured ? startTrafficCapture(scenario) : undefined;
+  let hasPassed = false;
+  try {
+    if (recorded !== undefined) withErrorPath(path, () => writeFileSync(path, recorded.history));
+    const place = {
+      run,
+      folder,
+      tap: joinTaps(capture?.tap, options.tap),
+      afterVerdict: (cleanup: RunCleanup) => cleanups.push(cleanup),
+    };
+    const outcome = recorded?.outcome ?? (await performRun(scenario, options, control, place));
+    writeNodeOutput(folder, outcome.output);
+    const checked = recorded?.checked;
+    if (checked !== undefined) return { ...base, history: path, ...outcome, ...checked };
+    options.onProgress?.('reading the history');
+    const executed = control.onSealed?.() ?? scenario;
+    const log = readHistoryFile(path);
+    const result = {
+      ...base,
+      scenario: executed,
+      history: path,
+      log,
+      ...outcome,
+      ...checkRun(executed, log, outcome.broken ?? outcome.silent, options.checkOverrides, options.onProgress),
+    };
+    hasPassed = result.verdict.verdict === 'pass' && result.asExpected;
+    const captured =
+      hasPassed && !options.keepsTraffic && !hasServerErrorNote(result.checks)
+        ? undefined
+        : (outcome.traffic ?? recorded?.readTraffic?.() ?? capture?.decode());
+    if (captured === undefined) return result;
+    const traffic = scenario.trials ? omitStateTraffic(captured, log) : captured;
+    writeTraffic(folder, traffic, log);
+    return { ...result, traffic };
+  } catch (error) {
+    // The native simulator repeats such a run under the same name. A live run cannot be repeated.
+    if (error instanceof LinkLimitError && isAutomaticSimulator(scenario) && scenario.live === undefined)
+      rmSync(folder, { recursive: true, force: true });
+    if (!(error instanceof RunNotStartedError)) throw error;
+    const verdict = concludeIncomplete(error.message);
+    return { ...base, stepRows: [], checks: [], unmet: [], verdict, asExpected: false, broken: error.message };
+  } finally {
+    for (const cleanup of cleanups) await cleanup(!hasPassed && options.signal?.aborted !== true);
+  }
+}
+
+export function nameRun({ seed }: Scenario, host: ScenarioRunOptions['host']): string {
+  return host.kind === 'sim' ? `seed-${seed}` : newRunId();
+}
+
+export type RunCleanup = (needsEvidence: boolean) => Promise<void>;
+
+interface RunPlace {
+  /** See `nameRun`. */
+  run: string;
+  folder: string;
+  tap: NetworkTap | undefined;
+  /** Receives what must be called when the caller knows whether the members' files are worth keeping. */
+  afterVerdict(cleanup: RunCleanup): void;
+}
+
+/** Runs a scenario without checking it. Throws RunNotStartedError or NotSimulableError. */
+export function performRun(
+  scenario: Scenario,
+  options: ScenarioRunOptions,
+  control: RunControl,
+  { run, folder, tap, afterVerdict }: RunPlace,
+): Promise<SimulationOutcome> {
+  const { signal, onProgress } = options;
+  const path = join(folder, HISTORY_FILE);
+  if (options.host.kind === 'sim') return runSimulated(scenario, path, options, control, tap);
+  const proxyUse = chooseProxyUse(scenario, options.tap !== undefined);
+  return withOutsideSystem(scenario, { folder, proxyUse, signal, onProgress, afterVerdict }, (outside) =>
+    withBroker(scenario, run, options, (broker) =>
+      runProcesses(scenario, { run, folder, path, outside, broker, tap }, options, control),
+    ),
+  );
+}
+
+/** Writes the history and the logs of a simulation to a new folder in `out`, without checking it. Returns that folder. */
+export function writeUncheckedRun({ scenario, recorded }: InterruptedRun, out: string): string {
+  const folder = createRunFolder(out, scenario, `seed-${scenario.seed}`);
+  const path = join(folder, HISTORY_FILE);
+  withErrorPath(path, () => writeFileSync(path, recorded.history));
+  writeNodeOutput(folder, recorded.outcome.output);
+  return folder;
+}
+
+function rejectUnsupportedFaults(scenario: Scenario, host: ScenarioRunOptions['host']): void {
+  const message = findFaultUnsupportedBy(host, scenario);
+  if (message !== undefined) throw new ScenarioError([{ file: scenario.file, line: 0, column: 0, message }]);
+}
+
+async function runSimulated(
+  scenario: Scenario,
+  path: string,
+  { onProgress, onNotice, signal, pcap, snapshots }: ScenarioRunOptions,
+  { driver, wrapRecorder = (recorder) => recorder, onStart, whileIdle }: RunControl,
+  trafficTap: NetworkTap | undefined,
+): Promise<SimulationOutcome> {
+  const pcapFile = pcap === undefined ? undefined : openPcapFile(pcap);
+  const tap = joinTaps(trafficTap, pcapFile?.tap);
+  const sink = fileSink(path);
+  try {
+    const simulation = startSimulation(scenario, (header) => wrapRecorder(sinkRecorderFactory(sink, header)), driver, {
+      tap,
+      snapshots,
+      onNotice,
+    });
+    onStart?.({
+      path,
+      header: simulation.header,
+      runner: simulation.runner,
+      readOutput: () => simulation.outcome().output ?? [],
+    });
+    await advanceInSlices(simulation, signal, {
+      shouldPause: () => whileIdle?.() !== undefined,
+      async onPause() {
+        reportProgress(simulation.runner.progress(), onProgress);
+        for (let idle = whileIdle?.(); idle !== undefined; idle = whileIdle?.()) {
+          simulation.runner.flush();
+          await idle;
+        }
+      },
+    });
+    return simulation.outcome();
+  } catch (error) {
+    // The history stays unsealed, so that it can never pass a later check.
+    if (error instanceof NotSimulableError) sink.close();
+    throw error;
+  } finally {
+    pcapFile?.close();
+  }
+}
+
+/** Creates a new folder, adding a numeric suffix if necessary, so that a run never overwrites another. */
+function createRunFolder(out: string, scenario: Scenario, run: string): string {
+  const name = `${slugify(scenario.name, 60)}-${run}`;
+  mkdirSync(out, { recursive: true, mode: 0o700 });
+  for (let attempt = 1; ; attempt++) {
+    const folder = join(out, attempt === 1 ? name : `${name}.${attempt}`);
+    try {
+      // `out` may be a folder of the user's, whose mode is not ours to change.
+      mkdirSync(folder, { mode: 0o700 });
+      return folder;
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
+    }
+  }
+}
+
+/** Saves the output of simulated programs in a run's folder, as `<node>.<incarnation>.log`. */
+export function writeNodeOutput(folder: string, output: readonly NodeOutput[] = []): void {
+  for (const { node, incarnation, text, file = `${node}.${incarnation}.log` } of output) {
+    mkdirSync(dirname(join(folder, file)), { recursive: true });
+    writeFileSync(join(folder, file), maskUnlessChecked(file, text));
+  }
+}

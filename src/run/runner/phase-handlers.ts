@@ -1,0 +1,290 @@
+import type { Resharder } from '../../banks/system/resharding.js';
+import { superviseProgram } from '../../features/courses/program/supervise-program.js';
+import { runTrials } from '../../features/services/perform/rounds/run-trials.js';
+import { markBeforePreparation, undoPreparation } from '../../features/services/perform/trial/unserved-requests.js';
+import { ADMIN_CLIENT, GIVEN_CLIENT } from '../../history/event.js';
+import { findMigrationOperation } from '../clients/migration.js';
+import { createProbeInterpreter } from '../drivers/calm-replies.js';
+import type { DriverContext, MemberRunPorts } from '../drivers/driver.js';
+import { describeGivenFailure, type GivenPorts, runGiven } from '../drivers/given.js';
+import { hasAdminClient, isAuxiliaryClient, stdioNodesOf } from '../header.js';
+import { patienceOf } from '../patience.js';
+import { createUnsupportedFeatureEvent } from '../unsupported-features.js';
+import { type ActiveRun, awaitRunSettled, type PhaseHandler, recordSettled } from './active-run.js';
+import { isNodeUnresponsive } from './components.js';
+import type { RunComponents } from './dispatch.js';
+import { finalReadPhase } from './final-read-phase.js';
+import type { RunPhase } from './phase.js';
+
+/** Starts the members of a cluster, then all nodes and client processes, and waits until they have replied to `init`. */
+const starting: PhaseHandler = {
+  enter({ run, components: { members, supervisor } }) {
+    if (run.host.program) superviseProgram(run, run.host.program);
+    else if (members) members.startAll(supervisor.startAll);
+    else supervisor.startAll();
+  },
+  onAllReady: ({ run }) => run.advanceTo('working'),
+  isWaitingFor: ({ supervisor }, id) => supervisor.isUnavailable(id),
+};
+
+/** Injects the faults while the driver issues operations. */
+const working: PhaseHandler = {
+  enter(active) {
+    active.components.members?.watchLeaders();
+    if (skipIfUnsupported(active)) return;
+    const { run, components } = active;
+    const context = createDriverContext(active);
+    if (active.driver.takeOver) {
+      components.relay.startFaults();
+      return active.driver.takeOver(trialPortsOf(active, context), () => endTrials(active));
+    }
+    if (run.scenario.trials === undefined) startWithGiven(active, context);
+    else markBeforePreparation(trialPortsOf(active, context), () => startWithGiven(active, context));
+  },
+  leave({ driver, isDriverDone }) {
+    if (!isDriverDone) driver.cancel?.();
+  },
+  isWaitingFor: (components, id) => isNodeUnresponsive(components, id) || components.supervisor.isUnavailable(id),
+};
+
+function startWithGiven(active: ActiveRun, context: DriverContext): void {
+  const { run, components } = active;
+  if (run.scenario.given === undefined) return startDriver(active, context);
+  const ports: GivenPorts = {
+    session: components.clients.sessions.get(GIVEN_CLIENT)!,
+    context,
+    settling: components.members?.settling,
+    restoreStores: (then) => undoPreparation(trialPortsOf(active, context), then),
+  };
+  runGiven(run.scenario, ports, (why) => {
+    if (run.phase() !== 'working') return;
+    run.record({ v: 'run', k: 'given', why: why && describeGivenFailure(why) });
+    // Rules about the final state may rely on what `given` creates.
+    if (why === undefined) startDriver(active, context);
+    else run.advanceTo('stopping');
+  });
+}
+
+function startDriver(active: ActiveRun, context: DriverContext): void {
+  if (active.run.scenario.workload?.episodes === undefined) active.components.relay.startFaults();
+  active.driver.start(context, () => {
+    active.isDriverDone = true;
+    if (active.run.scenario.trials)
+      active.trialStage = runTrials(trialPortsOf(active, context), () => endTrials(active));
+    else awaitPlannedFaults(active, () => active.run.advanceTo('settling'));
+  });
+}
+
+function trialPortsOf({ run, components }: ActiveRun, context: DriverContext): MemberRunPorts {
+  return { run, context, members: components.members!, givenSession: components.clients.sessions.get(GIVEN_CLIENT) };
+}
+
+/** Each trial settles and reads the state by itself. */
+function endTrials(active: ActiveRun): void {
+  recordSettled(active, true);
+  active.run.advanceTo('stopping');
+}
+
+/** A script may end just before the message that its fault aims at. A workload, in contrast, sets the length of its run. */
+function awaitPlannedFaults({ run, components }: ActiveRun, then: () => void): void {
+  const { scenario, host } = run;
+  const end = Math.min(components.relay.lastPlannedEnd(), host.now() + scenario.limits.settle);
+  if (scenario.workload !== undefined || end <= host.now()) then();
+  else host.schedule(end, () => run.phase() === 'working' && then());
+}
+
+/** Skips the operations if a node or a user's client lacks a feature that they need, so that it gets nothing new. */
+function skipIfUnsupported({ run, components, driver }: ActiveRun): boolean {
+  for (const feature of driver.requiredFeatures ?? []) {
+    const lacking = findLacking(components, feature);
+    if (lacking.length === 0) continue;
+    run.record(createUnsupportedFeatureEvent(feature, lacking, run.header.nodes));
+    run.advanceTo('settling');
+    return true;
+  }
+  return false;
+}
+
+function findLacking({ nodes, clientProcesses, supervisor }: RunComponents, feature: string): string[] {
+  return [...nodes, ...clientProcesses.keys()].filter((id) => !supervisor.supports(id, feature));
+}
+
+/** Heals all faults and waits until the system is quiescent, or until the settle timeout expires. */
+const settling: PhaseHandler = {
+  enter(active) {
+    const { run } = active;
+    const { members, supervisor } = active.components;
+    const listRunning = members?.listRunning ?? (() => run.header.nodes.filter(supervisor.isAlive));
+    function beginSettling(): void {
+      members?.settling.begin();
+      settle(active);
+    }
+    endFaults(active, 'healed', () =>
+      active.invariants.awaitCatchUp(run, listRunning, () => {
+        const { recovery } = run.scenario.limits;
+        if (recovery === undefined) beginSettling();
+        else run.scheduleTimeout(run.host.now() + recovery, beginSettling);
+      }),
+    );
+  },
+  isWaitingFor(components, id) {
+    const { supervisor } = components;
+    return isNodeUnresponsive(components, id) || (supervisor.isAlive(id) && supervisor.isUnavailable(id));
+  },
+};
+
+/** Records `event` and calls `then` once all faults are over, unless the run has left its phase by then. */
+function endFaults({ run, components: { relay } }: ActiveRun, event: 'calm' | 'healed', then: () => void): void {
+  const phase = run.phase();
+  relay.heal();
+  relay.whenSteady(() => {
+    if (run.phase() !== phase) return;
+    run.host.endStalls?.();
+    run.record({ v: 'run', k: event });
+    then();
+  });
+}
+
+/** Background messages do not keep a system from settling, but those that a fault has delayed must arrive first. */
+function findLastArrival({ run: { scenario, host }, components }: ActiveRun): number {
+  if (scenario.faults.length === 0) return 0;
+  return Math.min(components.relay.latestDue(), host.kind === 'sim' ? Infinity : host.now() + scenario.limits.settle);
+}
+
+function settle(active: ActiveRun, lastArrival = findLastArrival(active)): void {
+  const { host } = active.run;
+  const { members } = active.components;
+  awaitRunSettled(active, (inTime) => {
+    if (active.run.phase() !== 'settling') return;
+    if (inTime && host.now() < lastArrival) return void host.schedule(lastArrival, () => settle(active, 0));
+    const proceed = () => {
+      recordSettled(active, inTime);
+      active.run.advanceTo('final reads');
+    };
+    if (inTime && members) members.settling.wait(proceed);
+    else proceed();
+  });
+}
+
+/** How long to wait for processes to exit, in ns. It exceeds the time after which a host kills them. */
+const STOP_TIMEOUT = 10e9;
+
+/** The history mentions machine lag that adds up to this many ns. */
+const NOTABLE_LAG = 1e9;
+
+/** Stops all processes and waits until they have exited. */
+const stopping: PhaseHandler = {
+  enter({ run, components: { supervisor } }) {
+    const lag = run.host.lagTime?.() ?? 0;
+    const why = `timeouts were extended because the machine stalled for ${(lag / 1e9).toFixed(1)} s in total`;
+    run.host.flushTraffic?.();
+    run.record({ v: 'run', k: 'done', ...(lag >= NOTABLE_LAG && { why }) });
+    supervisor.stopAll();
+    if (supervisor.allExited()) return run.advanceTo('finished');
+    // Finish even if the host cannot confirm the exits, for example because its broker is down.
+    run.host.schedule(run.host.now() + STOP_TIMEOUT, () => run.advanceTo('finished'));
+  },
+  onAllExited: ({ run }) => run.advanceTo('finished'),
+  isWaitingFor: ({ supervisor }, id) => supervisor.isAlive(id),
+};
+
+/** Seals the history. */
+const finished: PhaseHandler = {
+  enter({ recorder, isSettled, onFinish }) {
+    recorder.seal({ settled: isSettled });
+    onFinish();
+  },
+  isWaitingFor: () => false,
+};
+
+export const PHASE_HANDLERS: Readonly<Record<RunPhase, PhaseHandler>> = {
+  starting,
+  working,
+  settling,
+  'final reads': finalReadPhase,
+  stopping,
+  finished,
+};
+
+function createRunResharder({ run, components: { clients } }: ActiveRun): Resharder {
+  const migration = findMigrationOperation(run.system.operations)!;
+  return run.system.createResharder!({
+    seed: run.header.seed,
+    accounts: Object.keys(run.header.accounts),
+    placement: run.placement,
+    transfers: clients.migrations.transfers,
+    migrate: (at, args, done) =>
+      clients.sessions.get(ADMIN_CLIENT)!.perform({ at, ...migration, arguments: args }, done),
+    wait: (ns, then) => void run.host.schedule(run.host.now() + ns, then),
+    record: run.record,
+  });
+}
+
+function createDriverContext(active: ActiveRun): DriverContext {
+  const { run, components, recorder } = active;
+  const hasAdmin = hasAdminClient(run.scenario);
+  return {
+    seed: run.header.seed,
+    nodes: run.header.nodes,
+    accounts: Object.keys(run.header.accounts),
+    placement: run.placement,
+    operations: run.system.operations,
+    config: run.scenario.config,
+    now: run.host.now,
+    schedule: run.host.schedule,
+    isRealTime: run.host.kind !== 'sim',
+    clients: new Map([...components.clients.sessions].filter(([client]) => !isAuxiliaryClient(run.scenario, client))),
+    results: components.clients.results,
+    firstOrdinal: run.scenario.given?.length,
+    resharder: hasAdmin ? createRunResharder(active) : undefined,
+    awaitSettled(then) {
+      const settled = () => awaitRunSettled(active, then);
+      // No fixed wait outlasts the restart of a real member.
+      if (run.host.members?.hasProxies)
+        components.relay.whenSteady(() => components.members!.settling.waitForRestarts(settled));
+      else settled();
+    },
+    awaitCondition(condition, then) {
+      const { host } = run;
+      // The driver continues outside the relay's call stack, and only while the workload is running.
+      const resume = (node?: string) => host.schedule(host.now(), () => run.phase() === 'working' && then(node));
+      const timeout = run.scheduleTimeout(host.now() + run.scenario.limits.settle, () => {
+        cancel();
+        resume();
+      });
+      const cancel = components.relay.watch(condition, (node) => {
+        timeout.cancel();
+        resume(node);
+      });
+    },
+    probe(node) {
+      if (!stdioNodesOf(run.scenario).has(node)) components.supervisor.ping(node);
+    },
+    recordStuck: (why) => void run.record({ v: 'run', k: 'stalled', why }),
+    patience: patienceOf(run.scenario),
+    interpretProbe: createProbeInterpreter(run.header),
+    beginEpisode(episode) {
+      run.record({ v: 'run', k: 'episode', body: JSON.stringify(episode) });
+      components.relay.startFaults(episode);
+    },
+    endEpisode(then) {
+      if (run.phase() === 'working') components.relay.stopFaults(() => run.phase() === 'working' && then());
+    },
+    stopIfViolated() {
+      if (run.phase() === 'working' && active.invariants.hasViolation()) {
+        run.record({ v: 'run', k: 'unsettled', why: 'an episode had violated an invariant, or a member had exited' });
+        run.advanceTo('stopping');
+      }
+      return run.phase() !== 'working';
+    },
+    beginCalm: (then) => endFaults(active, 'calm', then),
+    recordWarmedUp: () => void run.record({ v: 'run', k: 'warmed-up' }),
+    recordSkipped: (operations, why) =>
+      void run.record({ v: 'run', k: 'skipped', why, body: JSON.stringify({ operations }) }),
+    toggleFault: components.relay.step,
+    awaitFaults: (then) => components.relay.whenSteady(() => run.phase() === 'working' && then()),
+    addFault: components.relay.addFault,
+    findLacking: (feature) => findLacking(components, feature),
+    eventCount: () => recorder.count,
+  };
+}

@@ -1,0 +1,80 @@
+import type { OperationCompletion } from '../clients/session.js';
+import { patienceOf } from '../patience.js';
+import type { RunComponents } from './dispatch.js';
+import type { RunContext } from './run-context.js';
+
+/**
+ * The final reads of an open system. Its nodes may gossip forever, so silence cannot show that they have caught up.
+ * Instead, the harness reads the nodes in rounds, and a RoundReader decides what to read and when to stop.
+ */
+
+export interface RoundRequest {
+  node: string;
+  operation: string;
+  arguments: Record<string, unknown>;
+}
+
+/** Yields the requests of a round, is given the completion of each, and returns true if the round made progress. */
+export type ReadRound = Generator<RoundRequest, boolean, OperationCompletion | undefined>;
+
+/** `standstill` is the time since a round last made progress. All times are in ns. */
+export interface RoundReader {
+  /** No round is scheduled after this time. */
+  timeout: number;
+  /** True if checkers must ignore all rounds but the last. */
+  supersedesEarlierRounds: boolean;
+  /** Must not be a generator function itself: V8 would retain it, and with it the run, until the next full collection. */
+  round(standstill: number): ReadRound;
+  /** Returns the pause before the next round, or undefined if the reads are over. */
+  pauseAfterRound(standstill: number): number | undefined;
+}
+
+/** Performs the reader's rounds, one request at a time, and then calls `onEnd`. */
+export function readInRounds(
+  run: RunContext,
+  { clients }: RunComponents,
+  reader: RoundReader,
+  onEnd: () => void,
+): void {
+  const clock = () => run.host.now() - (run.host.lagTime?.() ?? 0);
+  const start = clock();
+  let lastProgress = start;
+  const patience = patienceOf(run.scenario);
+  /** For each node: how long its requests have timed out since its last reply. */
+  const silences = new Map<string, number>();
+
+  /** With patience, a request that times out is repeated until its node has been silent for all of it. */
+  function read(request: RoundRequest, done: (completion?: OperationCompletion) => void): void {
+    const { node: at, operation: name, arguments: args } = request;
+    const sent = { at, name, operation: run.system.operations[name]!, arguments: args };
+    if (patience === undefined) return clients.harness.perform(sent, done);
+    const silence = silences.get(at) ?? 0;
+    const timeout = Math.max(patience.firstTimeout, Math.min(silence, patience.total - silence));
+    clients.harness.perform({ ...sent, timeout }, (completion) => {
+      silences.set(at, completion?.timedOut ? silence + timeout : 0);
+      if (completion?.timedOut && patience.needsEveryNode && silence < patience.total) read(request, done);
+      else done(completion);
+    });
+  }
+
+  function continueRound(round: ReadRound, completion?: OperationCompletion): void {
+    const step = round.next(completion);
+    if (step.done) return endRound(step.value);
+    read(step.value, (next) => continueRound(round, next));
+  }
+
+  function endRound(hasProgress: boolean): void {
+    if (hasProgress) lastProgress = clock();
+    const pause = reader.pauseAfterRound(clock() - lastProgress);
+    if (pause === undefined || clock() >= start + reader.timeout) return onEnd();
+    // A long wait would otherwise fill the history with equal reads.
+    const backoff = patience === undefined || pause === 0 ? 0 : Math.floor((clock() - start) / 4);
+    run.scheduleTimeout(run.host.now() + Math.max(pause, backoff), () => {
+      if (run.phase() !== 'final reads') return;
+      if (reader.supersedesEarlierRounds) run.record({ v: 'run', k: 'settled' });
+      continueRound(reader.round(clock() - lastProgress));
+    });
+  }
+
+  continueRound(reader.round(0));
+}

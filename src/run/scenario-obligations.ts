@@ -1,0 +1,240 @@
+import { rowsOfKind } from '../../checkers/analysis/event-index.js';
+import { runMilestonesOf } from '../../checkers/analysis/incarnations.js';
+import {
+  clientOperationsOf,
+  findExceededLimit,
+  findFlood,
+  findGivenFailure,
+} from '../../checkers/analysis/operations.js';
+import { isBetweenGroups } from '../../checkers/analysis/transfer-groups.js';
+import { faultImpactOf, scenarioFaultsOf } from '../../checkers/core/exercise/faults.js';
+import { type ExpectedVerdict, matchesExpectedVerdict } from '../../checkers/core/expected-verdict.js';
+import { findProxyBypass } from '../../checkers/core/member-output.js';
+import { RUN_COMPLETES, type RunVerdict } from '../../checkers/core/obligations/conclude.js';
+import { isBlocking, noteOccurrence, type Obligation, obligate } from '../../checkers/core/obligations/obligation.js';
+import { operationSourceOf, type ScenarioAuthor, scenarioFieldsOf } from '../../checkers/core/obligations/run-facts.js';
+import type { Verdict } from '../../checkers/core/verdict.js';
+import { isBuiltInProgram } from '../banks/registry.js';
+import { actsOnTraffic } from '../features/clusters/setup/proxy-use.js';
+import { warnUnreachedStalls } from '../features/simulators/stalls/plan.js';
+import { harnessOf } from '../history/event.js';
+import type { History } from '../history/history.js';
+import type { UnresolvedEvent } from '../history/references.js';
+import { findReshardings } from '../history/reshardings.js';
+import { readStallEvents } from '../history/stall-events.js';
+import { traitsOf } from '../history/traits.js';
+import type { Scenario } from '../scenario/scenario.js';
+import { pluralize } from '../support/pluralize.js';
+import { splitMix } from './drivers/requests.js';
+import { listStepOperations, stuckReason } from './expectations.js';
+import { isWirePattern, type MessagePattern } from './faults/fault.js';
+import { hasAdminClient } from './header.js';
+import type { UnmetExpectation } from './result.js';
+import { findUnsupportedFeature } from './unsupported-features.js';
+
+/** The obligations of a run that need its parsed scenario. The others are in checkers/core/obligations. */
+
+/** Notes the parts of a plan that chance or the length of the run has left out. */
+export function listPlanObligations(scenario: Scenario, history: History, author: ScenarioAuthor): Obligation[] {
+  return [
+    ...noteReferenceNodes(scenario),
+    ...noteUnmoved(scenario, history),
+    ...warnUnreachedStalls(scenario, history).map((why) =>
+      obligate('workload', 'the listed stalls happen', 'stalls').note(why),
+    ),
+    ...(author === 'user' && runMilestonesOf(history).healed >= 0
+      ? [
+          ...noteUndrawn(scenario, history),
+          ...noteUnusedPeriods(scenario, history),
+          ...noteUnusedShares(scenario, history),
+        ]
+      : []),
+    ...noteBroadDelays(scenario),
+    ...requireReferences(history, author),
+    ...requireReachedSteps(scenario, history),
+  ];
+}
+
+/** After a bypass, faults miss their steps and waiting ends too early. So this replaces all other obligations. */
+export function requireProxiedTraffic(history: History): Obligation | undefined {
+  const why = findProxyBypass(history);
+  if (why === undefined) return undefined;
+  return obligate('completion', 'all traffic passes through the proxies', 'members').open(why, { cause: 'defect' });
+}
+
+/** A simulated run repeats the one in which a step was found. A real one may take another path. */
+function requireReachedSteps({ faults }: Scenario, history: History): Obligation[] {
+  if (history.header.host === 'sim') return [];
+  return faults.filter(actsOnTraffic).flatMap(({ number, fault: kind }) => {
+    const hasHit = faultImpactOf(history).faults.some(({ fault, touched }) => fault === number && touched > 0);
+    if (hasHit || scenarioFaultsOf(history)[number - 1]?.entry.optional === true) return [];
+    const why = `fault ${number} (${kind}) did not reach its request. In real time that may be chance, so run it again`;
+    return obligate('fault-effect', `fault ${number} (${kind}) reaches its request`, 'faults').open(why, {
+      cause: 'defect',
+    });
+  });
+}
+
+/** A fault or a fix may keep a source from succeeding, but neither explains a path that its results lack. */
+function requireReferences(history: History, author: ScenarioAuthor): Obligation[] {
+  const obligationOf = (from: string) => obligate('effect', `{from: ${from}} has a value`, operationSourceOf(history));
+  const filled = new Set(
+    [...rowsOfKind(history, 'run', 'reference')].flatMap((row) => Object.keys(Object(history.body(row).sources))),
+  );
+  const byReference = new Map([...filled].map((from) => [from, obligationOf(from).met()]));
+  for (const row of rowsOfKind(history, 'run', 'unresolved')) {
+    const { from, lacksPath, client } = history.body(row) as unknown as UnresolvedEvent;
+    const isAsked = client === harnessOf(history.header) || (client !== undefined && author === 'user');
+    if (filled.has(from) && !isAsked) continue;
+    const required = lacksPath || isAsked;
+    const details = { required, isRootCause: required, isRequiredOnce: true, cause: 'chance' } as const;
+    byReference.set(from, obligationOf(from).open(history.why(row), details));
+  }
+  return [...byReference.values()];
+}
+
+/** Under `faults`, the same entry would delay only the request that it names. */
+function noteBroadDelays({ faults }: Scenario): Obligation[] {
+  return faults.flatMap(({ fault, trigger, only, lasts }) => {
+    if (fault !== 'delay' || !('step' in trigger) || !isWirePattern(trigger.when) || only || lasts) return [];
+    const { message } = trigger.when as MessagePattern;
+    const why = `as a step, the delay at "${message}" slows all later traffic between members. To hold only that request, write "hold" in place of "delay"`;
+    return obligate('workload', `the delay at "${message}" affects one request`, 'steps').note(why);
+  });
+}
+
+/** The report bears the name of the user's system, which suggests that the user's program has run. */
+function noteReferenceNodes({ definition, nodes, client }: Scenario): Obligation[] {
+  const isInherited = definition.file !== undefined && isBuiltInProgram(definition.program);
+  const { recordsTestedProcesses } = traitsOf(definition.spec);
+  if (!isInherited || !recordsTestedProcesses || client || nodes.some(({ run }) => !('reference' in run))) return [];
+  const advice = definition.node === undefined ? 'Pass --node' : 'Remove "run: reference"';
+  const why = `your node was not tested, because every node ran the reference implementation. ${advice}`;
+  return [obligate('workload', 'your node runs', 'nodes').note(why)];
+}
+
+function noteUnmoved(scenario: Scenario, history: History): Obligation[] {
+  if (!hasAdminClient(scenario)) return [];
+  const obligation = obligate('workload', 'the accounts move', operationSourceOf(history), false);
+  const unmoved = findReshardings(history).reduce((sum, { end }) => sum + (end?.unmoved ?? 0), 0);
+  const why = `the harness gave up on moving ${pluralize(unmoved, 'account')}, because their migrations failed or timed out`;
+  return [unmoved === 0 ? obligation.met() : obligation.note(why)];
+}
+
+function noteUndrawn({ workload, definition }: Scenario, history: History): Obligation[] {
+  // Only a mix that the user wrote counts, in the scenario or as the weights of a system file.
+  const { reads, mix = (reads ?? definition.file) === undefined ? {} : workload?.mix } = Object(
+    scenarioFieldsOf(history).workload,
+  );
+  const { count, args, isHarness } = clientOperationsOf(history);
+  const names = Object.keys(mix ?? {}).filter((name) => mix[name] > 0);
+  const undrawn = new Set<unknown>(names);
+  for (let i = 0; i < count && undrawn.size > 0; i++) if (!isHarness(i)) undrawn.delete(args(i).do);
+  return names.map((name) => {
+    const obligation = obligate('workload', `"${name}" is sent`, 'workload.mix', false);
+    const why = `"${name}" was never sent. Raise its weight or the number of operations`;
+    return undrawn.has(name) ? obligation.note(why, { cause: 'chance' }) : obligation.met();
+  });
+}
+
+function noteUnusedShares({ workload, longStalls }: Scenario, history: History): Obligation[] {
+  const { invoke, args } = clientOperationsOf(history);
+  const crosses = () => invoke.some((_, i) => isBetweenGroups(history, args(i)));
+  return [
+    ...(workload?.crossShard ? [noteOccurrence('a transfer between clusters', 'workload', crosses())] : []),
+    ...(longStalls ? [noteOccurrence('a stall', 'stalls', readStallEvents(history).length > 0)] : []),
+  ];
+}
+
+function noteUnusedPeriods({ workload, definition }: Scenario, history: History): Obligation[] {
+  if (workload?.periods === undefined) return [];
+  const { invoke, isHarness } = clientOperationsOf(history);
+  const [calm = runMilestonesOf(history).healed] = rowsOfKind(history, 'run', 'calm');
+  const length = history.time[calm]! - history.time[invoke.find((_, i) => !isHarness(i)) ?? calm]!;
+  const hasReads = splitMix(workload.mix, definition.operations).reads.length > 0;
+  return workload.periods.map(({ from, readers }, i) => {
+    const name = `period ${i + 1} of the workload`;
+    const obligation = obligate('workload', `${name} applies`, `workload.periods[${i}]`, false);
+    // Episodes have a clock of their own.
+    if (from > (workload.episodes?.at(-1) ?? length))
+      return obligation.note(`${name} never began, because the workload had ended`, { cause: 'chance' });
+    return readers > 0 && !hasReads
+      ? obligation.note(`${name} has "readers", but the mix has no read for them to send`)
+      : obligation.met();
+  });
+}
+
+const GIVEN_SUCCEEDS = 'the requests of "given" succeed';
+
+export function isFailedGiven({ what, state }: Obligation): boolean {
+  return what === GIVEN_SUCCEEDS && state === 'open';
+}
+
+/** Adds that the run must reach its end. `stopped` says why it did not, which may also explain what else is open. */
+export function requireCompletion(
+  obligations: readonly Obligation[],
+  history: History,
+  stopped: string | undefined,
+): Obligation[] {
+  if (stopped === undefined) return [...obligations, RUN_COMPLETES.met()];
+  const stuck = stuckReason(history);
+  if (findUnsupportedFeature(history) !== undefined)
+    return [...obligations.filter(({ state }) => state === 'violated'), RUN_COMPLETES.open(stuck!)];
+  const limit = findExceededLimit(history) ?? findFlood(history);
+  if (limit !== undefined)
+    return [...obligations.filter(({ state }) => state === 'violated'), RUN_COMPLETES.open(limit, { cause: 'defect' })];
+  if (findGivenFailure(history) !== undefined) {
+    const given = obligate('completion', GIVEN_SUCCEEDS, 'given');
+    return [...obligations.filter(({ state }) => state === 'violated'), given.open(stuck!, { cause: 'defect' })];
+  }
+  if (stopped !== stuck) return [...obligations, RUN_COMPLETES.open(stopped)];
+  const explained = obligations.map((one) =>
+    isBlocking(one) && (one.cause === 'starvation' || one.cause === 'timing')
+      ? { ...one, required: false, isQuiet: true }
+      : one,
+  );
+  return [...explained, RUN_COMPLETES.open(`${stopped} (limits.settle)`)];
+}
+
+const expectationAt = (where: string) => obligate('expectation', `the expectation at ${where} holds`, where);
+
+export function violateExpectation({ where, summary }: Pick<UnmetExpectation, 'where' | 'summary'>): Obligation {
+  return expectationAt(where).violated(summary);
+}
+
+/** Lists what the steps, `emits`, `finally` and `targets` expect. A run that was stopped has not met it. */
+export function listExpectations(
+  { steps = [], emits = [], finally: finalStates = [], targets = [] }: Partial<Scenario>,
+  unmet: readonly UnmetExpectation[],
+  stopped: string | undefined,
+): Obligation[] {
+  const expecting = steps.flatMap(listStepOperations).filter(({ expect }) => expect !== undefined);
+  // The final states are alternatives.
+  const places = new Set([...expecting, ...emits, ...finalStates.slice(0, 1), ...targets].map(({ where }) => where));
+  for (const { where } of unmet) places.delete(where);
+  const others = [...places].map(expectationAt);
+  return [
+    ...unmet.map(violateExpectation),
+    ...others.map((one) => (stopped === undefined ? one.met() : one.note(stopped, { isQuiet: true }))),
+  ];
+}
+
+/** A scenario that expects a violation or an unknown verdict requires that instead of a pass. */
+export function requireExpectedVerdict(
+  { obligations, verdict }: RunVerdict,
+  expected: ExpectedVerdict,
+  checks: readonly Verdict[],
+): readonly Obligation[] {
+  if (expected === 'pass') return obligations;
+  const obligation = obligate('expectation', EXPECTED_VERDICT, 'expect');
+  const why = `the verdict is ${verdict}`;
+  if (!matchesExpectedVerdict(expected, verdict, checks))
+    return [...obligations, verdict === 'unknown' ? obligation.open(why) : obligation.violated(why)];
+  // An aborted run does not satisfy a scenario that expects `unknown`.
+  const staysRequired = ({ kind, required, state }: Obligation) =>
+    !required || state === 'met' || kind === 'expectation' || (kind === 'completion' && verdict === 'unknown');
+  const waived = obligations.map((one) => (staysRequired(one) ? one : { ...one, required: false, isQuiet: true }));
+  return [...waived, obligation.met()];
+}
+
+export const EXPECTED_VERDICT = 'the verdict is the expected one';

@@ -1,0 +1,102 @@
+/** Compares what the operation of a step has returned with the step's `expect`. */
+
+import { isRefusedResult } from '../../checkers/analysis/classify-reply.js';
+import { lastRepliesOf } from '../../checkers/analysis/replies.js';
+import { statusOfReply } from '../history/error-table.js';
+import type { History } from '../history/history.js';
+import { withCheckFields } from '../history/meaning-view.js';
+import type { AllowedOutcome, OperationStep } from '../scenario/scenario.js';
+import { joinWithAnd, truncateText } from '../support/format-text.js';
+import { formatValueRule, matchesValueRule } from './value-rule.js';
+
+export interface StepObservation {
+  /** `ok`, `refused`, `fail` or `info`. */
+  outcome: string;
+  /** The fields of the result, or the `code` of the error. */
+  fields: Record<string, unknown>;
+  /** The result in the checks' words, if those differ. A step may expect either. */
+  translated?: Record<string, unknown>;
+  why: string;
+}
+
+/** `end` is the completion event. It has neither the code of an error nor the reply to a `raw` step, so those come from the reply. */
+export function observeStep(step: OperationStep, end: number, history: History): StepObservation {
+  const { k: ending } = history.kinds[history.kind[end]];
+  const translated = history.header.spec.meanings && withCheckFields(history).body(end);
+  const recorded = {
+    outcome: ending,
+    fields: history.body(end),
+    why: history.why(end),
+    ...(translated && { translated }),
+  };
+  const lastReply = ending === 'ok' && step.raw === undefined ? undefined : lastRepliesOf(history).get(end);
+  const { type, msg_id: _msgId, in_reply_to: _inReplyTo, ...reply } = lastReply ? history.body(lastReply.row) : {};
+  if (type === 'error')
+    return { ...recorded, fields: { code: reply.code, ...(step.raw && reply), ...recorded.fields } };
+  const isRawReply = lastReply !== undefined && step.raw !== undefined;
+  const observed = isRawReply ? { outcome: 'ok', fields: { type, ...reply }, why: '' } : recorded;
+  // A history has every result as an `ok`, also one that says by its `result`, `ok` or status that the request did not succeed.
+  const status = statusOfReply(history.header.spec, { status: observed.fields.status }) ?? 0;
+  if (observed.outcome !== 'ok' || !isRefusedResult({ ...observed.fields, ...translated, status })) return observed;
+  return { ...observed, outcome: status >= 500 ? 'info' : 'refused' };
+}
+
+export function meets(allowed: AllowedOutcome, { outcome, fields, translated }: StepObservation): boolean {
+  if ('outcome' in allowed) return allowed.outcome === outcome;
+  return Object.entries(allowed.values).every(([name, rule]) =>
+    [fields, translated ?? fields].some((one) => matchesValueRule(rule, readBodyField(one, name))),
+  );
+}
+
+/** Returns a field, or the part of one that a path such as `legs.0.balance` leads to. */
+export function readBodyField(fields: Record<string, unknown>, name: string): unknown {
+  const path = Object.hasOwn(fields, name) ? [name] : name.split('.');
+  const readOwn = (value: unknown, key: string) => (Object.hasOwn(Object(value), key) ? Object(value)[key] : undefined);
+  return path.reduce<unknown>(readOwn, fields);
+}
+
+function listExpectedFields(allowed: readonly AllowedOutcome[]): string[] {
+  return allowed.flatMap((one) => ('values' in one ? Object.keys(one.values) : []));
+}
+
+/** Says what can be expected instead, if the scenario seems to have mistaken the form of the result. */
+export function explainMismatch(
+  allowed: readonly AllowedOutcome[],
+  { outcome, fields, translated }: StepObservation,
+): string | undefined {
+  if (outcome === 'refused' && allowed.some((one) => 'outcome' in one && one.outcome === 'fail'))
+    return '"fail" means an error. For a refusal, write "expect: refused"';
+  // Only an error has a code.
+  const missing = listExpectedFields(allowed).find(
+    (name) => name !== 'code' && readBodyField({ ...translated, ...fields }, name) === undefined,
+  );
+  if (outcome !== 'ok' || missing === undefined) return undefined;
+  const names = Object.keys(fields);
+  return `The result has no field "${missing}". A step can expect ok, refused, fail or info${names.length > 0 ? `, or values of ${joinWithAnd(names)}` : ''}`;
+}
+
+/** Lists the scalar fields, and the nested values that are expected. */
+export function formatObserved(
+  { outcome, fields, translated = {}, why }: StepObservation,
+  allowed: readonly AllowedOutcome[],
+): string {
+  const values = [...new Set([...Object.keys(fields), ...listExpectedFields(allowed)])].flatMap((name) => {
+    const value = readBodyField({ ...translated, ...fields }, name);
+    return value === undefined || typeof value === 'object' || value === why ? [] : `${name} ${value}`;
+  });
+  return `${outcome}${why === '' ? '' : ` (${why})`}${values.length === 0 ? '' : ` with ${values.join(', ')}`}`;
+}
+
+export function formatAllowed(allowed: AllowedOutcome): string {
+  if ('outcome' in allowed)
+    return allowed.outcome === 'info' ? 'info (no reply, or an indefinite error)' : allowed.outcome;
+  return Object.entries(allowed.values)
+    .map(([field, rule]) => `${field}: ${formatValueRule(rule)}`)
+    .join(' and ');
+}
+
+const MAX_QUOTED_LENGTH = 120;
+
+export function quoteRawBody(body: object): string {
+  return truncateText(JSON.stringify(body), MAX_QUOTED_LENGTH);
+}

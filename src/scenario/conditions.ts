@@ -1,0 +1,42 @@
+import type { System } from '../banks/system/system.js';
+import { nameGroupMembers } from '../features/clusters/adapter/api/members.js';
+import { conditionsOfFault, FAULT_KINDS, type FaultKind } from '../history/fault-kinds.js';
+import type { Conditions, FaultModel } from '../history/header.js';
+import type { Scenario } from './scenario.js';
+
+/** Returns the faults that the system must tolerate in this scenario. */
+export function faultModelOf({ definition, tolerates }: Pick<Scenario, 'definition' | 'tolerates'>): FaultModel {
+  return { ...definition.spec.tolerates, ...tolerates };
+}
+
+/** Returns which of the conditions in a spec's `tolerates` the scenario's network and faults can cause. */
+export function conditionsOf({ network, faults, live }: Pick<Scenario, 'network' | 'faults' | 'live'>): Conditions {
+  // A live run may still get any fault.
+  if (live !== undefined) return { loss: true, duplication: true, reordering: true, crashes: true };
+  const conditions: Conditions = {
+    loss: network.loss > 0,
+    duplication: network.duplicate > 0,
+    reordering: network.order === 'any',
+    crashes: false,
+  };
+  for (const { fault, options } of faults) {
+    const broken = conditionsOfFault(fault, options);
+    for (const [name, value] of Object.entries(broken)) if (value) conditions[name as keyof Conditions] = true;
+  }
+  return conditions;
+}
+
+/** Datagrams are lost or reordered only if the system tolerates that, or if the scenario asks for it. */
+export function udpGuaranteesOf(scenario: Scenario) {
+  const tolerated = faultModelOf(scenario);
+  const caused = conditionsOf(scenario);
+  return { isLossless: !tolerated.loss && !caused.loss, isOrdered: !tolerated.reordering && !caused.reordering };
+}
+
+/** Returns the members whose group lists a kind of fault, or one that it cannot occur without, under `withoutFaults`. */
+export function listSparedMembers({ cluster }: Pick<System, 'cluster'>, kind: FaultKind): string[] {
+  const kinds = [kind, ...(FAULT_KINDS[kind].search?.prerequisites ?? [])];
+  return Object.entries(cluster?.members.groups ?? {}).flatMap(([name, group]) =>
+    kinds.some((one) => group.withoutFaults?.includes(one)) ? nameGroupMembers(name, group) : [],
+  );
+}

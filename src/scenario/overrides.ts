@@ -1,0 +1,118 @@
+import type { TrialTest } from '../features/services/model/trials.js';
+import { traitsOf } from '../history/traits.js';
+import { type Transport, usesStdio } from '../hosts/node-api/transport.js';
+import { maskSecrets, redactUrls } from '../support/redact.js';
+import { isPeer, type Scenario } from './scenario.js';
+import type { SimulatorChoice } from './simulator-choice.js';
+
+/** Returns a copy of the scenario with a different seed. */
+export function withSeed(scenario: Scenario, seed: number): Scenario {
+  return { ...scenario, seed, source: { ...documentOf(scenario), seed } };
+}
+
+/**
+ * Returns a copy of the scenario in which the nodes `ids`, by default all but the peers, run `command`. By default, the transport is
+ * stdio if one of the replaced programs uses it, or if the system is one of Maelstrom's.
+ */
+export function withNodeCommand(
+  scenario: Scenario,
+  command: readonly string[],
+  ids?: readonly string[],
+  transport?: Transport,
+): Scenario {
+  const replaced = ids ?? scenario.nodes.flatMap(({ id, run }) => (isPeer(run) ? [] : id));
+  const isReplaced = (id: string): boolean => replaced.includes(id);
+  const inheritsStdio = scenario.nodes.some((node) => isReplaced(node.id) && usesStdio(node.run));
+  const { defaultTransport } = traitsOf(scenario.definition.spec);
+  const chosen = transport ?? (inheritsStdio ? 'stdio' : defaultTransport);
+  const inheritEnv = listInheritedNames(scenario, replaced);
+  const run = {
+    command: [...command],
+    ...(inheritEnv.length > 0 && { inheritEnv }),
+    ...((chosen === 'stdio' || defaultTransport === 'stdio') && { transport: chosen }),
+  };
+  // The source is recorded in the history.
+  const recorded = { run: { ...run, command: command.map(redactUrls) } };
+  const declared = (documentOf(scenario).nodes ?? {}) as { count?: number; ids?: string[] };
+  const nodes = scenario.nodes.every(({ id }) => isReplaced(id))
+    ? {
+        ...(declared.count !== undefined && { count: declared.count }),
+        ...(declared.ids && { ids: declared.ids }),
+        ...recorded,
+      }
+    : { ...declared, ...Object.fromEntries(replaced.map((id) => [id, recorded])) };
+  return {
+    ...scenario,
+    nodes: scenario.nodes.map((node) => (isReplaced(node.id) ? { id: node.id, run } : node)),
+    source: { ...documentOf(scenario), nodes },
+  };
+}
+
+/** Returns what the files list under `inheritEnv` for these nodes. A command that replaces or accompanies theirs gets the same. */
+export function listInheritedNames(
+  { nodes, definition }: Scenario,
+  ids: readonly string[] = nodes.map(({ id }) => id),
+): string[] {
+  const listed = nodes.flatMap(({ id, run }) => (ids.includes(id) && 'command' in run && run.inheritEnv) || []);
+  return [...new Set([...((definition.cluster?.members ?? definition.node)?.inheritEnv ?? []), ...listed])];
+}
+
+/** Returns a copy of the scenario in which every node but the peers runs a mutant of the reference implementation. */
+export function withMutant(scenario: Scenario, mutant: string): Scenario {
+  const run = { mutant };
+  const { ids } = (documentOf(scenario).nodes ?? {}) as { ids?: string[] };
+  const declared = ids === undefined ? { count: scenario.nodes.length } : { ids };
+  const peers = scenario.nodes.flatMap((node) =>
+    isPeer(node.run) ? [[node.id, { run: { peer: node.run.peer } }]] : [],
+  );
+  return {
+    ...scenario,
+    nodes: scenario.nodes.map((node) => (isPeer(node.run) ? node : { id: node.id, run })),
+    source: { ...documentOf(scenario), nodes: { ...declared, run, ...Object.fromEntries(peers) } },
+  };
+}
+
+/** Returns a copy of the scenario in which every client runs `command`. */
+export function withClientCommand(scenario: Scenario, command: readonly string[]): Scenario {
+  const inheritEnv = listInheritedNames(scenario);
+  return { ...scenario, client: { command: [...command], ...(inheritEnv.length > 0 && { inheritEnv }) } };
+}
+
+/** Returns a copy of the scenario in which no goroutine stalls. */
+export function withoutStalls(scenario: Scenario): Scenario {
+  return { ...scenario, stalls: [], source: { ...documentOf(scenario), stalls: 'off' } };
+}
+
+/** Returns a copy of the scenario for another simulator. */
+export function withSimulator(scenario: Scenario, simulator: SimulatorChoice): Scenario {
+  return { ...scenario, simulator, source: { ...documentOf(scenario), simulator } };
+}
+
+/** Returns a copy of the scenario with only the requests of one trial, which runs first. */
+export function withOnlyTrial({ lines: _lines, ...scenario }: Scenario, { list, index, name }: TrialTest): Scenario {
+  // The name may quote a key or a path, and the copy is written to a file that users commit.
+  const first = maskSecrets(name);
+  const trials = scenario.trials!;
+  const { races, breaks, first: _earlier, ...settings } = documentOf(scenario).trials as Record<string, unknown[]>;
+  return {
+    ...scenario,
+    trials: { ...trials, races: [], breaks: [], [list]: [trials[list][index]], first },
+    source: { ...documentOf(scenario), trials: { [list]: [{ races, breaks }[list][index]], first, ...settings } },
+  };
+}
+
+/** Returns a copy of the scenario that runs one of its tests first. With `fresh`, each trial gets fresh members. */
+export function withFirstTrial(
+  { lines: _lines, ...scenario }: Scenario,
+  first: string | undefined,
+  fresh = false,
+): Scenario {
+  const document = documentOf(scenario);
+  const settings = { ...(fresh && { fresh }), ...(first !== undefined && { first: maskSecrets(first) }) };
+  const source = { ...document, trials: { ...(document.trials as object), ...settings } };
+  return { ...scenario, trials: { ...scenario.trials!, ...settings }, source };
+}
+
+function documentOf(scenario: Scenario): Record<string, unknown> {
+  return scenario.source as Record<string, unknown>;
+}

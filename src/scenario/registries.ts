@@ -1,0 +1,24 @@
+import type { System } from '../banks/system/system.js';
+import type { Fault } from '../run/faults/fault.js';
+
+/** The checkers, systems and faults that a scenario may name. */
+export interface ScenarioRegistries {
+  /** For each checker, its description, the names of its rules and, if it takes options, their JSON Schema. */
+  checkers: Readonly<Record<string, { says?: string; options?: object; rules: readonly string[] }>>;
+  /** Defaults to the built-in systems. */
+  // biome-ignore lint/suspicious/noExplicitAny: the configuration type differs per system.
+  systems?: Readonly<Record<string, System<any>>>;
+  /** Defaults to the built-in faults. */
+  faults?: Readonly<Record<string, Fault>>;
+  /**
+   * Lets operations name nonexistent nodes and accounts. Off by default, because in a handwritten file it is a typo.
+   */
+  allowUnknownNames?: boolean;
+  /** True if this command has just written the text, so that its placeholders may stand for any secret. */
+  isOwnText?: boolean;
+  /** True if no flag supplies the nodes, so that the system or the scenario must have a program for them. */
+  lacksNodeCommand?: boolean;
+}
+
+/** Registries with the defaults filled in. */
+export type CompleteRegistries = ScenarioRegistries & Required<Pick<ScenarioRegistries, 'systems' | 'faults'>>;

@@ -1,0 +1,30 @@
+import type { System } from '../../banks/system/system.js';
+import { RAW_BODY_FIELD, RAW_OPERATION } from '../../history/raw-requests.js';
+import type { Body } from '../../hosts/node-api/message.js';
+import { isCertainlyValid } from '../../support/schema-fast-path.js';
+import type { OperationStep } from '../scenario.js';
+
+type Schema = { properties?: object };
+
+/** Returns the operation under which the history records the body of a `raw` step. See src/history/raw-requests.ts. */
+export function resolveRawRequest(
+  system: Pick<System, 'operations' | 'spec'> | undefined,
+  body: Body,
+): Pick<OperationStep, 'operation' | 'arguments' | 'raw'> {
+  const [operation, args] = (system && matchOperation(system, body)) ?? [RAW_OPERATION, {}];
+  return { operation, arguments: { ...args, [RAW_BODY_FIELD]: body }, raw: body };
+}
+
+function matchOperation(
+  { operations, spec }: Pick<System, 'operations' | 'spec'>,
+  body: Body,
+): [name: string, args: Record<string, unknown>] | undefined {
+  const [name, operation] =
+    Object.entries(operations).find(([key, one]) => (one.requestType ?? key) === body.type) ?? [];
+  if (name === undefined || operation === undefined) return undefined;
+  const { properties = {} }: Schema = operation.arguments;
+  const args = Object.fromEntries(Object.entries(body).filter(([field]) => Object.hasOwn(properties, field)));
+  const messageSchema: Schema = spec.messages[body.type]?.body ?? {};
+  const isValid = isCertainlyValid(body, messageSchema) && isCertainlyValid(args, operation.arguments as Schema);
+  return isValid ? [name, args] : undefined;
+}

@@ -1,0 +1,295 @@
+import type { ConfigError, GivenList, System } from '../../banks/system/system.js';
+import { nameMembersByGroup } from '../../features/clusters/adapter/api/members.js';
+import { outsideTargetsOf } from '../../features/clusters/faults/outside-plan.js';
+import { resolveOutsideAndMembers } from '../../features/clusters/outside/resolve.js';
+import { resolveProgram } from '../../features/courses/program/resolve.js';
+import { resolveStalls } from '../../features/simulators/stalls/resolve.js';
+import { ADMIN_CLIENT, GIVEN_CLIENT, HARNESS, INVARIANT_KINDS, NODE_KINDS } from '../../history/event.js';
+import { isOperatorKind } from '../../history/fault-kinds.js';
+import { holdersOf, rolesOf } from '../../history/groups.js';
+import { traitsOf } from '../../history/traits.js';
+import { accountsByCluster } from '../../run/clients/account-sampler.js';
+import { MIGRATION_FEATURE } from '../../run/clients/migration.js';
+import { didYouMean } from '../../support/did-you-mean.js';
+import type { ScenarioDocument } from '../document.js';
+import { withoutMatchingDigest } from '../plan-digest.js';
+import type { CompleteRegistries } from '../registries.js';
+import type { Scenario, ScenarioLimits } from '../scenario.js';
+import { DEFAULT_PATIENCE } from '../scenario.js';
+import { resolveChecks, resolveExpectation } from './checks.js';
+import { resolveDuration, resolvePositiveDuration, resolveSpan, ZERO_SPAN } from './durations.js';
+import { resolveEmits } from './emits.js';
+import { checkFaultsInEpisodes, findUndeclaredFaults, resolveFaults } from './faults.js';
+import { findRequiredFeatures, hasResharding } from './features.js';
+import { resolveFinally } from './final-states.js';
+import { withMovingClients } from './moving-clients.js';
+import { resolveNodeIds, resolveNodes } from './nodes.js';
+import { listGivenRequests, validateGiven } from './references.js';
+import { resolveRequirements } from './requirements.js';
+import { resolveClientIds, resolveSteps } from './steps.js';
+import { resolveTargets } from './targets.js';
+import { resolveWorkload } from './workload.js';
+
+/**
+ * Fills in defaults and runs the checks that JSON Schema cannot express. Sections that already have errors are skipped,
+ * so that no error is reported twice. The result is usable only if `document` has no errors afterwards.
+ */
+export function resolveScenario(document: ScenarioDocument, registries: CompleteRegistries): Scenario {
+  const { value } = document;
+  const system = Object.hasOwn(registries.systems, String(value.system))
+    ? registries.systems[String(value.system)]
+    : undefined;
+  const traits = traitsOf(system?.spec);
+  const members = system?.spec.members;
+  const nodes = resolveNodeIds(document, traits, members);
+  const hasAdmin = hasResharding(document);
+  const clients = [...resolveClientIds(document, nodes), ...(hasAdmin ? [ADMIN_CLIENT] : [])];
+  // A whole program is one node, which the configuration of its bank does not describe.
+  const config = 'program' in value ? undefined : resolveConfig(document, system, nodes);
+  const accounts = config && system ? Object.keys(system.accounts(config, nodes)) : undefined;
+  const groups = config && system?.groups?.(config, nodes);
+  const known = groups && holdersOf({ groups, nodes, spec: system!.spec });
+  const holders = (account: string) => known?.nodes[known.ofAccount(account)] ?? nodes;
+  const clusters = () => accounts && accountsByCluster(accounts, holders);
+  const workload = document.isValid(['workload']) ? resolveWorkload(document, system, nodes, clusters) : undefined;
+  const roles = system === undefined ? {} : rolesOf({ spec: system.spec, ...(groups && { groups }) });
+  const plans = resolveOutsideAndMembers(document, system, nodes);
+  const names = {
+    nodes: [...nodes, ...(members?.others ?? [])],
+    clients,
+    roles: Object.keys(roles),
+    services: traits.services,
+    areRolesUnknown: system?.groups !== undefined && groups === undefined,
+    messages: system === undefined ? [] : [...new Set([...Object.keys(system.spec.messages), 'error'])],
+    events:
+      system === undefined
+        ? []
+        : [...Object.keys(system.spec.events), NODE_KINDS.timer, NODE_KINDS.synced, ...INVARIANT_KINDS],
+    allowsUndeclaredNames: traits.allowsUndeclaredNames,
+    partitionsDrop: traits.partitionsDrop,
+    host: value.host,
+    groups: nameMembersByGroup(plans.members?.members),
+    outside: outsideTargetsOf(plans.outside),
+    undeclared: findUndeclaredFaults(document, system, config),
+    traits,
+  };
+  const features = findRequiredFeatures(document, system);
+  const givenEntries = 'given' in value && document.isValid(['given']) ? (value.given as GivenList) : [];
+  const given = listGivenRequests(givenEntries, system?.operations).map(
+    ({ index: _index, user: _user, ...request }) => request,
+  );
+  if (system !== undefined) validateGiven(document.report, givenEntries, system.operations);
+  if (given.length > 0 && 'program' in value)
+    document.report({ path: ['given'], key: true, message: 'a whole program gets no requests' });
+  const stepsAndTrials = resolveSteps(document, {
+    earlier: new Set(given.flatMap(({ operation }, i) => [operation, `${GIVEN_CLIENT}-${i + 1}`])),
+    known: names,
+    roles,
+    reserved: [
+      HARNESS,
+      names.nodes,
+      clients,
+      names.roles,
+      names.messages,
+      names.events,
+      // The faults of an outside system reserve their names only in scenarios that have one, and an operator's never do.
+      Object.values(registries.faults).flatMap(({ name, outside }) =>
+        (outside && !plans.outside) || isOperatorKind(name) ? [] : name,
+      ),
+      names.outside?.faults ?? [],
+      names.outside?.proxies ?? [],
+    ].flat(),
+    system,
+    nodes,
+    accounts: accounts ?? [],
+    holders,
+    groups: groups ?? {},
+    hasAdmin,
+    mayMigrate: features.includes(MIGRATION_FEATURE),
+    allowUnknownNames: registries.allowUnknownNames === true,
+  });
+  requireWorkloadOrSteps(document);
+  // A recorded scenario has run already, so it is too late to refuse it.
+  const current = registries.allowUnknownNames ? undefined : system;
+  const emits = resolveEmits(document, names, current);
+  const finalStates = resolveFinally(document, accounts);
+  // Migration is optional, so a scenario without it does not list its check as not exercised.
+  const isRelevant = (check: string) =>
+    (check !== 'resharding' || features.includes(MIGRATION_FEATURE)) &&
+    (config === undefined || system?.isDefaultCheck?.(check, config) !== false);
+  const checkOptions = config && system?.checkOptionsFor?.(config);
+  const checks = document.isValid(['checks'])
+    ? resolveChecks(document, system, isRelevant, checkOptions, current === undefined)
+    : [];
+  const tolerates = value.tolerates as Scenario['tolerates'];
+  const mayReorder = tolerates?.reordering ?? system?.spec.tolerates.reordering;
+  const delaysReorder = traits.delaysReorder && mayReorder === true;
+  const network = document.isValid(['network']) ? resolveNetwork(document, delaysReorder) : undefined;
+  const targets = resolveTargets(document, checks);
+  const plannedNodes = resolveNodes(document, nodes, system);
+  const program = resolveProgram(document, system, plannedNodes);
+  const simulator = program ? 'native' : (value.simulator as Scenario['simulator']);
+  const stalls = resolveStalls(document, nodes);
+  const faults = resolveFaults(document, registries.faults, names);
+  // A stored history must still open.
+  if (workload?.episodes && !registries.allowUnknownNames) checkFaultsInEpisodes(document, faults, workload.episodes);
+
+  // The title is recorded with the source, because a history does not keep the file's name.
+  const name = String(value.scenario ?? document.file.split(/[\\/]/).at(-1)!.slice(0, MAX_TITLE_LENGTH));
+  return withMovingClients({
+    name,
+    file: document.file,
+    system: system?.name ?? String(value.system),
+    definition: system!,
+    seed: (value.seed as number | undefined) ?? 1,
+    host: (value.host as Scenario['host'] | undefined) ?? 'any',
+    nodes: plannedNodes,
+    config: config ?? {},
+    ...(given.length > 0 && { given }),
+    ...(workload && { workload }),
+    ...stepsAndTrials,
+    ...(program && { program }),
+    ...(features.length > 0 && { features }),
+    ...resolveRequirements(document, current),
+    ...(emits && { emits }),
+    ...(finalStates && { finally: finalStates }),
+    network: network ?? { delay: ZERO_SPAN, order: 'fifo', loss: 0, duplicate: 0, inbox: DEFAULT_INBOX },
+    faults,
+    ...(tolerates && { tolerates }),
+    ...(simulator && { simulator }),
+    ...stalls,
+    ...plans,
+    checks,
+    expect: resolveExpectation(document, checks),
+    ...(targets && { targets }),
+    limits: document.isValid(['limits'])
+      ? resolveLimits(document, system?.limits, config && system?.maxIdleMs?.(config), traits.hasShortTimeout)
+      : DEFAULT_LIMITS,
+    ...(value.kept !== undefined && { kept: value.kept as Scenario['kept'] }),
+    source: withoutMatchingDigest(value.scenario === undefined ? { scenario: name, ...value } : value),
+  });
+}
+
+const MAX_TITLE_LENGTH = 200;
+const DEFAULT_INBOX = 2e6;
+/** The clients of an isolated member must get to send several requests during one partition. */
+const SHORT_TIMEOUT = 2e9;
+const DEFAULT_LIMITS: ScenarioLimits = { quiet: 500e6, settle: 30e9, timeout: 5e9, start: 10e9 };
+
+function resolveConfig(
+  document: ScenarioDocument,
+  // biome-ignore lint/suspicious/noExplicitAny: the configuration type differs per system.
+  system: System<any> | undefined,
+  nodes: readonly string[],
+): Record<string, unknown> | undefined {
+  if (system === undefined || !document.isValid(['config']) || !document.isValid(['nodes'])) return undefined;
+  try {
+    return system.configure(configWithConsistency(document, system), nodes);
+  } catch (error) {
+    // A user's system may import the class from another copy of the library.
+    if ((error as Error | undefined)?.name !== 'ConfigError') throw error;
+    const { path, message } = error as ConfigError;
+    document.report({ path: ['config', ...path], message });
+    return undefined;
+  }
+}
+
+/** `consistency` may stand at the top level, as a shorthand for the key in `config`. */
+function configWithConsistency(document: ScenarioDocument, system: Pick<System, 'name' | 'configSchema'>) {
+  const config = (document.value.config ?? {}) as Record<string, unknown>;
+  const { consistency } = document.value;
+  if (consistency === undefined || !document.isValid(['consistency'])) return config;
+  const reject = (message: string, expected: string) =>
+    document.report({ path: ['consistency'], key: true, message, expected });
+  if ((system.configSchema as { properties?: { consistency?: object } }).properties?.consistency === undefined)
+    reject(`${system.name} has no consistency levels`, 'system: bank, or a list of checks');
+  else if (config.consistency !== undefined) reject('consistency is also set in config', 'one of the two');
+  return { ...config, consistency };
+}
+
+function requireWorkloadOrSteps(document: ScenarioDocument): void {
+  const { workload, steps } = document.value;
+  if (workload !== undefined && steps !== undefined) {
+    const path = ['steps'];
+    document.report({
+      path,
+      key: true,
+      message: 'the scenario has both a workload and steps',
+      expected: 'one of the two',
+    });
+  }
+  if (
+    !['workload', 'steps', 'program', 'trials'].some((key) => key in document.value) &&
+    !hasMisspelledSection(document)
+  ) {
+    document.report({
+      path: [],
+      message: 'the scenario has neither a workload nor steps',
+      expected: 'workload: {operations: 100}, or steps: [...]',
+    });
+  }
+}
+
+/** True if a key looks like a misspelled `workload` or `steps`, which was already reported as an unknown key. */
+function hasMisspelledSection(document: ScenarioDocument): boolean {
+  return Object.keys(document.value).some((key) => didYouMean(key, ['workload', 'steps']) !== undefined);
+}
+
+function resolveNetwork(document: ScenarioDocument, delaysReorder: boolean): Scenario['network'] {
+  const raw = (document.value.network ?? {}) as Partial<Record<string, unknown>>;
+  const delay = resolveSpan(document, ['network', 'delay'], raw.delay);
+  const defaultOrder = delaysReorder && !('constant' in delay) ? 'any' : 'fifo';
+  return {
+    delay,
+    order: (raw.order as 'fifo' | 'any' | undefined) ?? defaultOrder,
+    loss: (raw.loss as number | undefined) ?? 0,
+    duplicate: (raw.duplicate as number | undefined) ?? 0,
+    inbox: raw.inbox === undefined ? DEFAULT_INBOX : resolveDuration(document, ['network', 'inbox'], raw.inbox),
+  };
+}
+
+/** The default `quiet` must cover the longest time that the system's nodes can stay idle while work is pending. */
+function resolveLimits(
+  document: ScenarioDocument,
+  ofSystem: System['limits'],
+  maxIdleMs = 0,
+  hasShortTimeout = false,
+): ScenarioLimits {
+  const raw = { ...ofSystem, ...(document.value.limits as System['limits']) };
+  const maxIdle = maxIdleMs * 1e6;
+  const patience = resolvePatience(document, raw.patience);
+  const defaults = {
+    ...DEFAULT_LIMITS,
+    ...(hasShortTimeout && { timeout: SHORT_TIMEOUT }),
+    quiet: Math.max(DEFAULT_LIMITS.quiet, maxIdle),
+    settle: Math.max(DEFAULT_LIMITS.settle, IDLE_PERIODS_TO_SETTLE * maxIdle, patience ?? 0),
+  };
+  const limit = (name: Exclude<keyof ScenarioLimits, 'recovery' | 'patience' | 'timerSlack' | 'traffic'>): number => {
+    if (raw[name] === undefined) return defaults[name];
+    return resolvePositiveDuration(document, ['limits', name], raw[name]);
+  };
+  const limits = {
+    quiet: limit('quiet'),
+    settle: limit('settle'),
+    timeout: limit('timeout'),
+    start: limit('start'),
+    ...(patience && { patience }),
+    ...(raw.traffic !== undefined && { traffic: raw.traffic }),
+  };
+  if (raw.quiet === undefined && limits.settle <= maxIdle) {
+    const message = `settle is too short: nodes of this system can stay idle for ${maxIdleMs} ms and then continue`;
+    document.report({ path: ['limits', 'settle'], message, expected: 'a longer duration, or an explicit "quiet"' });
+  }
+  const optional = (name: 'recovery' | 'timerSlack') =>
+    raw[name] !== undefined && { [name]: resolveDuration(document, ['limits', name], raw[name]) };
+  return { ...limits, ...optional('recovery'), ...optional('timerSlack') };
+}
+
+function resolvePatience(document: ScenarioDocument, raw: unknown): number | undefined {
+  if (raw !== undefined) return resolvePositiveDuration(document, ['limits', 'patience'], raw);
+  const { calm } = (document.value.workload ?? {}) as { calm?: unknown };
+  return calm === undefined ? undefined : DEFAULT_PATIENCE;
+}
+
+/** Leaves time for several consecutive elections and retries. */
+const IDLE_PERIODS_TO_SETTLE = 10;

@@ -1,0 +1,125 @@
+import type { CustomChecker } from '../../../checkers/core/custom-checker.js';
+import type { AnyRules } from '../../../checkers/core/rules/types.js';
+import type { GivenList, RequestList, System } from '../../banks/system/system.js';
+import type { MembersSection } from '../../features/clusters/adapter/api/members.js';
+import type { CompareSettings } from '../../features/services/model/trials.js';
+import type { ErrorRow } from '../../history/error-table.js';
+import type { FaultModel, SystemSpec } from '../../history/header.js';
+import type { OutcomeWord, Rename } from '../../history/meaning-spec.js';
+import type { Body } from '../../hosts/node-api/message.js';
+import type { ClientProgram, SessionMemory } from '../../run/clients/operation.js';
+
+type Fields = Record<string, unknown>;
+
+/** The sections of a spec that a system file may set. */
+export const SPEC_SECTIONS = [
+  'mutualExclusion',
+  'lamportClock',
+  'delivery',
+  'transit',
+  'snapshots',
+  'postings',
+  'hashChain',
+  'recency',
+  'totals',
+  'changes',
+  'roles',
+] as const;
+
+/** The content of a system file. Only a JavaScript file can use the functions. See docs/own-system.md. */
+export interface SystemDocument extends Pick<SystemSpec, (typeof SPEC_SECTIONS)[number]> {
+  name: string;
+  description?: string;
+  extends?: string;
+  node?: { command: string[]; transport?: 'nats' | 'stdio'; inheritEnv?: string[] };
+  /** Nodes that run inside Touchstone, in place of `node`. */
+  program?: System['program'];
+  config?: Fields;
+  vary?: Record<string, unknown[]>;
+  accounts?: Record<string, number>;
+  operations?: Record<string, OperationDefinition | null>;
+  /** The field that each client copies from its latest reply into its next request. */
+  session?: string;
+  errors?: Record<string, ErrorRow>;
+  errorsIn?: string[];
+  finalRead?: string | string[];
+  setup?: RequestList | System['setup'];
+  given?: GivenList;
+  requests?: RequestSettings;
+  compare?: boolean | CompareSettings;
+  messages?: 'open' | Record<string, MessageDefinition | null>;
+  events?: string[] | Record<string, MessageDefinition | null>;
+  tolerates?: Partial<FaultModel>;
+  limits?: System['limits'];
+  checks?: (string | Record<string, Fields> | CustomChecker | AnyRules)[];
+  scenarios?: string;
+  outside?: System['outside'];
+  members?: MembersSection;
+  /** The path of a module that exports an `Adapter`. */
+  adapter?: string;
+}
+
+/** How operations with `http` or `nats` are sent. See docs/reference/requests.md. */
+export interface RequestSettings {
+  headers?: Record<string, string | number | boolean | null>;
+  retries?: number;
+  timeout?: string;
+  form?: boolean;
+  envelope?: 'nestjs' | 'none';
+}
+
+export interface OperationDefinition extends RequestSettings {
+  description?: string;
+  /** The operation of the checks' vocabulary that this one is. The default is its own name. */
+  means?: string;
+  /** A method and a path, such as `DELETE /bookings/{id}`. */
+  http?: string;
+  /** A subject, or a message pattern of NestJS. */
+  nats?: string | Fields;
+  body?: unknown;
+  /** The user whose session the request has, or several. */
+  user?: string | string[];
+  group?: string;
+  port?: string;
+  /** A generator for each argument, or a function that returns all arguments. */
+  args?: Fields | ((context: ArgumentContext) => Fields);
+  weight?: number;
+  /** Whether the operation changes nothing that a check reads. */
+  readOnly?: boolean;
+  /** The type of the request, or a function that builds its body. */
+  request?: string | ((args: Fields, context: { tx: string; memory: SessionMemory }) => Body);
+  replyType?: string;
+  reply?: object;
+  rename?: Rename;
+  results?: Record<string, OutcomeWord>;
+  errors?: Record<string, ErrorRow>;
+  errorsIn?: string[];
+  /** Converts the fields of a reply to the result that is recorded. */
+  result?(reply: Fields, context: { memory: SessionMemory }): Fields;
+  program?: ClientProgram['program'];
+}
+
+/** A message between nodes, or a local event. */
+export interface MessageDefinition {
+  description?: string;
+  fields?: object;
+  rename?: Rename;
+}
+
+/** What a function that generates arguments receives. It must take all its randomness from here. */
+export interface ArgumentContext {
+  /** The number of the operation within the run, from 0. */
+  ordinal: number;
+  client: string;
+  /** The node that the request goes to. */
+  at: string;
+  nodes: readonly string[];
+  accounts: readonly string[];
+  /** Returns a number in [0, 1). */
+  random(): number;
+  /** Returns an integer from `low` to `high`, inclusive. */
+  int(low: number, high: number): number;
+  oneOf<Value>(values: readonly Value[]): Value;
+  /** Returns a positive integer that no other call in the run returns. */
+  unique(): number;
+}

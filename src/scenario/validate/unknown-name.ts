@@ -1,0 +1,21 @@
+import { didYouMean } from '../../support/did-you-mean.js';
+import { describeChoices, quoteYamlValue } from './phrases.js';
+
+/** Builds the error for an unknown name, with the valid names and a "did you mean" suggestion. */
+export function unknownNameFields(
+  noun: string,
+  word: string,
+  valid: readonly string[],
+): { message: string; expected: string; nearest?: string } {
+  return {
+    message: `there is no ${noun} ${quoteYamlValue(word)}`,
+    expected: describeChoices(valid, word),
+    ...suggestionField(word, valid),
+  };
+}
+
+/** Returns `{nearest}` if a valid name is similar to `word`, and `{}` otherwise. */
+export function suggestionField(word: string, valid: readonly string[]): { nearest?: string } {
+  const found = didYouMean(word, valid);
+  return found === undefined ? {} : { nearest: found };
+}

@@ -1,0 +1,67 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { discardPooledProcesses } from '../../../src/features/simulators/lockstep/pool.js';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { runCli } from '../../support/cli/run-cli.js';
+
+const out = mkdtempSync(join(tmpdir(), 'touchstone-recovery-'));
+afterAll(() => {
+  discardPooledProcesses();
+  rmSync(out, { recursive: true, maxRetries: 3 });
+});
+
+const dataFile = (name: string) => join(PACKAGE_ROOT, 'test/contracts/own-system/testdata/recovery', name);
+
+async function invoke(node: string, ...args: string[]) {
+  const result = await runCli([...args, '--node', `node ${dataFile(node)}`, '--out', out, '--json']);
+  return JSON.parse(result.out);
+}
+
+const explore = (system: string, node: string, seeds: number, ...flags: string[]) =>
+  invoke(node, 'explore', dataFile(system), '--first-seed', '1', '--seeds', String(seeds), '--jobs', '1', ...flags);
+
+const run = async (file: string, node: string) => (await invoke(node, 'run', file, '--sim')).runs[0];
+
+function writeRestartScenario(workload: object): string {
+  const file = join(out, 'restart.yaml');
+  const faults = [{ at: '1s', for: '10ms', crash: 'all' }];
+  const scenario = { system: dataFile('ids.yaml'), workload: { duration: '4s', think: '100ms', ...workload }, faults };
+  writeFileSync(file, JSON.stringify(scenario));
+  return file;
+}
+
+test.each([
+  ['silent', 'fail', 'progress/unrecovered: n'],
+  ['follower', 'fail', 'progress: {everyNode: false}'],
+  ['errors', 'fail', 'progress/unrecovered: no node serves "generate"'],
+  ['own-code', 'unknown', ': refused}" to the system file'],
+  ['slow', 'pass', 'passed'],
+])('after a restart and a calm phase, the node "%s" gets the verdict %s', async (mode, verdict, because) => {
+  const result = await run(writeRestartScenario({ calm: 'all' }), `ids.cjs ${mode}`);
+  expect(result).toMatchObject({ verdict, because: expect.stringContaining(because) });
+});
+
+test('without a calm phase, a run whose updates never succeed again is undecided', async () => {
+  const result = await run(writeRestartScenario({}), 'ids.cjs errors');
+  expect(result).toMatchObject({ verdict: 'unknown', because: expect.stringContaining('stopped succeeding') });
+});
+
+test('a failure to recover shrinks to a scenario that fails until the node is fixed', async () => {
+  const { shrunk } = await explore('ids.yaml', 'ids.cjs silent', 50);
+  const [{ path: file }] = shrunk;
+  expect(readFileSync(file, 'utf8')).toContain('steps:');
+  expect((await run(file, 'ids.cjs silent')).because).toContain('progress/unrecovered');
+  expect((await run(file, 'ids.cjs')).verdict).toBe('pass');
+});
+
+test.each([
+  ['ids.yaml', 'ids.cjs leak', 'progress/unrecovered'],
+  ['jobs-once.yaml', 'jobs.cjs 30000 unfenced', 'invariants/agree'],
+])('a search of %s with %s finds %s', async (system, node, rule) => {
+  expect((await explore(system, node, 200, '--no-shrink')).violated).toMatchObject([{ rule }]);
+});
+
+test('a search waits for a queue whose lease lasts a minute', async () => {
+  expect(await explore('jobs-done.yaml', 'jobs.cjs 60000', 10)).toMatchObject({ outcome: 'as expected', passed: 10 });
+});

@@ -1,0 +1,152 @@
+/**
+ * The law: a history that `check` fails never gives exit code 0, unless its scenario expects that failure. Each case takes a shipped
+ * scenario, with its own mutant or another, and adds any of three things that must excuse nothing: a `should`, a baseline with every
+ * line but that of one finding, and a fault that the system does not tolerate.
+ *
+ * A sample runs by default. `LAW_CASES=all npx jest harm-fails` tries each scenario and each mutant, and `LAW_SEED` picks other cases.
+ */
+
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import * as fc from 'fast-check';
+import { violatedRules } from '../../../checkers/core/expected-verdict.js';
+import type { Verdict } from '../../../checkers/core/verdict.js';
+import { BANK_SYSTEMS } from '../../../src/banks/registry.js';
+import { requirementsOf } from '../../../src/banks/system/requirements.js';
+import { formatBaseline } from '../../../src/conform/baseline/baseline-file.js';
+import { openScenario } from '../../../src/run/open-scenario.js';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { runCli } from '../../support/cli/run-cli.js';
+
+const root = mkdtempSync(join(tmpdir(), 'touchstone-law-'));
+afterAll(() => rmSync(root, { recursive: true }));
+
+const SEED = Number(process.env.LAW_SEED ?? 1);
+const SAMPLE_SIZE = 40;
+
+/** The other systems have neither a built-in node nor mutants. */
+const FILES = readdirSync(join(PACKAGE_ROOT, 'scenarios'), { recursive: true, encoding: 'utf8' })
+  .filter((file) => file.endsWith('.yaml') && file.split('/')[0] in BANK_SYSTEMS)
+  .sort();
+
+/** By the key of `tolerates` that each one needs. No system has one for `bit-flip`. */
+const FAULTS: Record<string, object> = {
+  loss: { at: '0ms', loss: 0.1 },
+  duplication: { at: '0ms', duplicate: 0.2 },
+  crashes: { at: '20ms', for: '50ms', crash: 'n1' },
+  corruption: { at: '20ms', 'bit-flip': 'n1' },
+};
+
+interface Case {
+  file: string;
+  /** These choose among whatever the system offers. */
+  mutant: number | undefined;
+  fault: number | undefined;
+  unlisted: number | undefined;
+  isShould: boolean;
+  isOldBaseline: boolean;
+}
+
+const choice = fc.option(fc.nat(1000), { nil: undefined, freq: 3 });
+const caseOf = (files: readonly string[]): fc.Arbitrary<Case> =>
+  fc.record({
+    file: fc.constantFrom(...files),
+    mutant: choice,
+    fault: choice,
+    unlisted: choice,
+    isShould: fc.boolean(),
+    isOldBaseline: fc.boolean(),
+  });
+
+const pick = <Item>(items: readonly Item[], index: number | undefined): Item | undefined =>
+  index === undefined ? undefined : items[index % items.length];
+
+/** Returns the scenario of a case as a document, and the rules that it expects to be violated. */
+function buildScenario({ file, mutant, fault, isShould }: Case) {
+  const scenario = openScenario(join(PACKAGE_ROOT, 'scenarios', file));
+  const system = BANK_SYSTEMS[scenario.system];
+  const { expect: _, requirements, ...document } = structuredClone(Object(scenario.source));
+  const otherMutant = basename(file).startsWith('mutant-')
+    ? undefined
+    : pick(Object.keys(system.mutants ?? {}), mutant);
+  if (otherMutant !== undefined && !Array.isArray(document.nodes))
+    document.nodes = { count: scenario.nodes.length, ...Object(document.nodes), run: { mutant: otherMutant } };
+  const untolerated = Object.keys(FAULTS).filter((key) => !Object(system.spec.tolerates)[key]);
+  const added = pick(untolerated, fault);
+  if (added !== undefined) document.faults = [...(document.faults ?? []), { ...FAULTS[added], optional: true }];
+  const should = requirementsOf(system).find(({ level }) => level === 'should');
+  if (isShould && should) {
+    const toShould = (key: string, value: unknown) => (key === 'requirement' ? should.name : value);
+    Object.assign(document, JSON.parse(JSON.stringify(document), toShould), { requirements: [should.name] });
+  }
+  const expected: readonly string[] = 'fail' in scenario.expect ? scenario.expect.fail : [];
+  return { system: scenario.system, document, expected };
+}
+
+async function checkHistory(history: string): Promise<string[]> {
+  const { code, out } = await runCli(['check', history, '--json']);
+  return code === 1 ? violatedRules(JSON.parse(out).runs[0].checks as Verdict[]) : [];
+}
+
+/** Lists all other rules of the run, its outcomes, and the same rule in another scenario. */
+function formatOtherFindings(name: string, violated: string[], unlisted: string, isOld: boolean): string {
+  const others = [...violated.filter((rule) => rule !== unlisted), 'unknown', 'missed'];
+  const lines = [...others.map((problem) => `${name}: ${problem}`), `reference-other: ${unlisted}`];
+  return isOld ? lines.join('\n') : formatBaseline(lines);
+}
+
+/** Returns whether `check` failed the history, so that the law applied. */
+async function testLaw(one: Case): Promise<boolean> {
+  const { system, document, expected } = buildScenario(one);
+  const folder = mkdtempSync(join(root, 'case-'));
+  const name = one.isShould ? 'should-law' : 'reference-edge-law';
+  const file = join(folder, 'scenarios', `${name}.yaml`);
+  mkdirSync(join(folder, 'scenarios'));
+  writeFileSync(join(folder, 'system.yaml'), `name: copy\nextends: ${system}\n`);
+  const write = (keys: object) =>
+    writeFileSync(file, JSON.stringify({ ...document, system: '../system.yaml', ...keys }));
+  const flags = ['--sim', '--json', '--out', folder];
+
+  write(expected.length > 0 ? { expect: { fail: expected } } : {});
+  const run = await runCli(['run', file, ...flags]);
+  // Not every mutant and fault fits every scenario.
+  const violated = run.code === 2 ? [] : await checkHistory(JSON.parse(run.out).runs[0].history);
+  if (violated.some((rule) => !expected.includes(rule))) expect(run.code).not.toBe(0);
+
+  if (violated.length > 0) {
+    // `conform` leaves out a scenario that expects a failure.
+    write({});
+    const unlisted = pick(violated, one.unlisted);
+    const baseline = join(folder, 'known.txt');
+    if (unlisted !== undefined) {
+      writeFileSync(baseline, formatOtherFindings(name, violated, unlisted, one.isOldBaseline));
+      flags.push('--baseline', baseline);
+    }
+    const scope = ['--only', name, '--seeds', '1', '--jobs', '1', '--no-shrink'];
+    const { code, err } = await runCli(['conform', join(folder, 'system.yaml'), ...scope, ...flags]);
+    if (code !== 1) throw new Error(`conform exits with ${code} although check finds ${violated.join(', ')}:\n${err}`);
+  }
+  rmSync(folder, { recursive: true });
+  return violated.length > 0;
+}
+
+/** Returns the number of cases to which the law applied. */
+async function assertLaw(files: readonly string[], numRuns: number, seed: number): Promise<number> {
+  let applied = 0;
+  const property = fc.property(caseOf(files), async (one) => {
+    if (await testLaw(one)) applied++;
+  });
+  await fc.assert(property, { seed, numRuns, endOnFailure: true, plugins: [fc.unbiased()] });
+  return applied;
+}
+
+test('a history that check fails never gives exit code 0, unless its scenario expects that', async () => {
+  expect(await assertLaw(FILES, SAMPLE_SIZE, SEED)).toBeGreaterThan(SAMPLE_SIZE / 4);
+}, 600_000);
+
+if (process.env.LAW_CASES === 'all')
+  test.each(FILES)(
+    'the law holds for %s',
+    async (file) => void (await assertLaw([file], 3, SEED + FILES.indexOf(file))),
+  );

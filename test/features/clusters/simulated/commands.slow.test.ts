@@ -1,0 +1,166 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { globSync } from 'tinyglobby';
+import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
+import { analyzeCode } from '../../../../src/features/simulators/native/code/code-sites.js';
+import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
+import { startCliProcess } from '../../../support/cli/cli-process.js';
+import { runCli } from '../../../support/cli/run-cli.js';
+import { LINKED_PYTHON } from '../../../support/examples/python-programs.js';
+import { testUnlessMissing } from '../../../support/external-programs.js';
+import { probeNativeLink } from '../../../support/native-link.js';
+
+const testNatively = testUnlessMissing(probeNativeLink());
+const TESTDATA = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata');
+const folder = mkdtempSync(join(tmpdir(), 'touchstone-native-'));
+const out = join(folder, 'runs');
+afterEach(() => {
+  delete process.env.TOUCHSTONE_STEP_LIMIT;
+  discardPooledProcesses();
+  rmSync(out, { recursive: true, force: true });
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function compile(source: string, ...flags: string[]): string {
+  const path = join(folder, 'program');
+  execFileSync('cc', [join(TESTDATA, source), '-pthread', '-o', path, ...flags]);
+  return path;
+}
+
+function writeScenario(fields: object = {}): string {
+  const path = join(folder, 'scenario.yaml');
+  const workload = { clients: 4, operations: 30 };
+  writeFileSync(
+    path,
+    JSON.stringify({ scenario: 'count', system: 'g-counter', nodes: { count: 1 }, workload, ...fields }),
+  );
+  return path;
+}
+
+async function touchstone(node: string, ...args: string[]) {
+  const result = await runCli([...args, '--node', node, '--out', out]);
+  return { code: result.code, text: (result.err + result.out).replace(/\s+/g, ' ') };
+}
+
+const ending = (code: number, text: RegExp | string) => ({ code, text: expect.stringMatching(text) });
+const threadedAt = (request: number) => `${LINKED_PYTHON} ${join(TESTDATA, 'counter.py')} ${request}`;
+const SEARCH = ['explore', 'g-counter', '--generate', '--nodes', '1', '--first-seed', '1', '--jobs', '1'];
+
+for (const flag of ['-fplt', '-Wl,-z,ibtplt'])
+  testNatively(`only real instructions are found in a stripped file (${flag})`, async () => {
+    const sites = analyzeCode(compile('tables.s', '-shared', '-s', flag), true);
+    expect(sites.map(({ kind, length }) => `${kind}/${length}`)).toEqual(['1/2', '2/4', '3/3', '4/4', '5/4', '5/5']);
+    expect(sites.at(-1)!.place!.at).toBe('probe+0x16');
+  });
+
+testNatively('a lost update is shrunk to a stall at its source line', async () => {
+  const program = compile('counter.c', '-g');
+  expect(await touchstone(`${program} race`, ...SEARCH, '--seeds', '200')).toEqual(
+    ending(1, /thread of n0 stall\w+ at counter\.c:\d+ in add/),
+  );
+  const [shrunk] = globSync('*.yaml', { cwd: out, absolute: true });
+  expect(readFileSync(shrunk!, 'utf8')).toContain('simulator: native');
+  expect(await touchstone(`${program} race`, 'run', shrunk!)).toEqual(ending(1, 'in native simulation'));
+});
+
+testNatively('source lines are looked up only if a thread may stall at one', async () => {
+  const program = compile('counter.c', '-g');
+  const marker = join(folder, 'looked-up');
+  writeFileSync(join(folder, 'addr2line'), `#!/bin/sh\ntouch ${marker}\n`, { mode: 0o755 });
+  const looksUpLines = async (stalls: unknown) => {
+    const args = ['run', writeScenario({ stalls }), '--sim', '--node', program, '--out', out];
+    const { code } = await startCliProcess(args, { env: { PATH: `${folder}:${process.env.PATH}` } }).ended;
+    expect(code).toBe(0);
+    return existsSync(marker);
+  };
+  expect(await looksUpLines('off')).toBe(false);
+  expect(await looksUpLines([{ at: 'system call write', nth: 1, for: '1ms' }])).toBe(false);
+  expect(await looksUpLines('random')).toBe(true);
+});
+
+testNatively('a run starts again natively when its link refuses it, unless the user has chosen', async () => {
+  const run = ['run', writeScenario(), '--sim'];
+  expect(await touchstone(threadedAt(5), ...run)).toEqual(
+    ending(0, /because it starts a thread.*in native simulation/),
+  );
+  expect(await touchstone(threadedAt(5), ...run, '--simulator', 'portable')).toEqual(ending(2, 'starts a thread'));
+});
+
+testNatively('a search starts again natively', async () => {
+  const search = ['explore', writeScenario(), '--seeds', '2', '--first-seed', '1', '--jobs', '1'];
+  expect(await touchstone(threadedAt(20), ...search)).toEqual(ending(0, 'in native simulation'));
+});
+
+testNatively('--json names the simulator', async () => {
+  const common = [writeScenario(), '--node', compile('counter.c'), '--out', out, '--json'];
+  const run = await runCli(['run', ...common, '--sim']);
+  const search = await runCli(['explore', ...common, '--seeds', '1', '--jobs', '1']);
+  expect([JSON.parse(run.out).runs[0].simulator, JSON.parse(search.out).simulator]).toEqual(['native', 'native']);
+});
+
+testNatively('replay says that the executable has changed', async () => {
+  const program = compile('counter.c');
+  expect(await touchstone(program, 'run', writeScenario(), '--sim')).toEqual(ending(0, 'in native simulation'));
+  const history = join(out, 'count-seed-1/history.jsonl');
+  expect(await touchstone(program, 'replay', history)).toEqual({
+    code: 0,
+    text: expect.not.stringContaining('differ'),
+  });
+  expect(await touchstone(compile('counter.c', '-O1'), 'replay', history)).toEqual(ending(0, 'The program differs'));
+});
+
+testNatively('a failure that does not repeat is no violation', async () => {
+  const node = `${compile('counter.c')} unrepeatable ${join(out, 'count-seed-1/n0.1.log')}`;
+  expect(await touchstone(node, 'run', writeScenario(), '--sim')).toEqual(ending(4, 'could not repeat this run'));
+});
+
+for (const command of [
+  ['run', '--sim'],
+  ['explore', '--seeds', '1', '--jobs', '1'],
+])
+  testNatively(`${command[0]} shows the first system call in which two runs differ`, async () => {
+    const result = await touchstone(`${compile('counter.c')} rdrand`, ...command, writeScenario());
+    expect(result).toEqual(
+      ending(4, /both n0 \S+ \d+ write\(2, .* one n0 \S+ \d+ write = 17 "total \d+\." .* the other n0 /),
+    );
+  });
+
+testNatively('a crash is reported with its signal and its line', async () => {
+  const result = await touchstone(`${compile('counter.c', '-g')} crash`, 'run', writeScenario(), '--sim');
+  expect(result.text).toMatch(/SIGSEGV at counter\.c:\d+ in main/);
+});
+
+testNatively('a spin loop may count its turns if it pauses', async () => {
+  expect(await touchstone(`${compile('counter.c')} backoff`, 'run', writeScenario(), '--sim')).toEqual(
+    ending(0, 'PASS'),
+  );
+});
+
+for (const [mistake, why] of [
+  ['unsupported', 'makes the system call sysfs'],
+  ['absent', 'failed soon after it made the system call io_uring_setup'],
+  ['volatile', 'synced /run/tmp/state and was restarted'],
+  ['lost', 'looks for /tmp/touchstone-private-state after a restart'],
+  ['endless', 'a loop that waits for another thread'],
+] as const)
+  testNatively(`a program is refused: ${mistake}`, async () => {
+    if (mistake === 'endless') process.env.TOUCHSTONE_STEP_LIMIT = '0.5';
+    const scenario = writeScenario({
+      workload: { clients: 1, duration: '200ms' },
+      faults: [{ at: '50ms', for: '10ms', crash: 'n0' }],
+    });
+    expect(await touchstone(`${compile('counter.c')} ${mistake}`, 'run', scenario, '--sim')).toEqual(ending(2, why));
+  });
+
+testNatively('a node uses its real NATS client, and its run repeats', async () => {
+  const node = `node ${join(PACKAGE_ROOT, 'examples/mutex-ledger/javascript/node.mjs')}`;
+  const faults = [{ at: '0ms', for: '200ms', partition: { isolate: 'n1' } }];
+  const scenario = writeScenario({ system: 'mutex-ledger', nodes: { count: 2 }, simulator: 'native', seed: 1, faults });
+  for (const _ of [1, 2])
+    expect(await touchstone(node, 'run', scenario, '--sim')).toEqual(ending(0, 'in native simulation'));
+  const histories = globSync('*/history.jsonl', { cwd: out, absolute: true }).map((path) => readFileSync(path, 'utf8'));
+  expect(histories[0]).toContain('"k":"hold"');
+  expect(histories[1]).toBe(histories[0]);
+});

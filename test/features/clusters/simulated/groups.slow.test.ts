@@ -1,0 +1,54 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { findMissingServer } from '../../../../src/features/clusters/members/requirements.js';
+import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
+import { openSystemFile } from '../../../../src/run/open-system.js';
+import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
+import { runCli } from '../../../support/cli/run-cli.js';
+import { testUnlessMissing } from '../../../support/external-programs.js';
+import { probeNativeLink } from '../../../support/native-link.js';
+
+const DATA = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata/groups');
+const testGroups = testUnlessMissing(
+  probeNativeLink(),
+  findMissingServer(openSystemFile(join(DATA, 'system.yaml')).cluster!),
+);
+const folder = mkdtempSync(join(tmpdir(), 'groups-'));
+afterAll(discardPooledProcesses);
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+async function expectPass(system: string, host: string, duration: string, faults: object[]): Promise<void> {
+  const file = join(folder, 'scenario.yaml');
+  const workload = { clients: 2, think: '200ms', duration };
+  writeFileSync(file, JSON.stringify({ system: join(DATA, system), host, workload, faults }));
+  const { out, err } = await runCli(['run', file, '--out', folder]);
+  expect(out + err).toMatch(/^PASS/);
+}
+
+const RUNS = [
+  ['system.yaml', 'nats'],
+  ['replicated.yaml', 'sim'],
+  ['replicated.yaml', 'nats'],
+] as const;
+
+for (const [system, host] of RUNS)
+  testGroups(`a service that connects only once waits for the servers of ${system} on the host ${host}`, () =>
+    expectPass(system, host, '2s', [
+      { at: '1500ms', for: '10ms', crash: 'n0' },
+      { at: '1500ms', for: '100ms', crash: ['broker1', 'cache1', 'db1'] },
+    ]),
+  );
+
+testGroups('Redis and PostgreSQL keep acknowledged writes through a slow disk and torn writes', () =>
+  expectPass('system.yaml', 'sim', '8s', [
+    { at: '0ms', for: '3s', 'slow-sync': 'cache1', by: '1200ms' },
+    { at: '2900ms', for: '50ms', crash: 'cache1' },
+    { at: '4s', 'torn-write': ['cache1', 'db1'] },
+    ...['cache1', 'db1'].map((node) => ({
+      when: { disk: 'write', node, since: '5s', nth: 1 },
+      for: '50ms',
+      'power-loss': node,
+    })),
+  ]),
+);

@@ -1,0 +1,39 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { findMissingServer } from '../../../../src/features/clusters/members/requirements.js';
+import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
+import { openSystemFile } from '../../../../src/run/open-system.js';
+import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
+import { runCli } from '../../../support/cli/run-cli.js';
+import { testUnlessMissing } from '../../../support/external-programs.js';
+import { probeNativeLink } from '../../../support/native-link.js';
+
+/** Runs `conform` on system files that a test has built. */
+
+export const TESTDATA = join(PACKAGE_ROOT, 'test/features/services/further-races/testdata');
+
+const parent = mkdtempSync(join(tmpdir(), 'further-races-'));
+afterAll(discardPooledProcesses);
+afterAll(() => rmSync(parent, { recursive: true, force: true }));
+
+export const createScratchFolder = () => mkdtempSync(join(parent, 'run-'));
+
+export function writeSystemFile(system: object): string {
+  const file = join(createScratchFolder(), 'system.yaml');
+  writeFileSync(file, JSON.stringify(system));
+  return file;
+}
+
+export function testWithServers(system: object) {
+  return testUnlessMissing(probeNativeLink(), findMissingServer(openSystemFile(writeSystemFile(system)).cluster!));
+}
+
+export function conformWith(system: object, flags: readonly string[]) {
+  return runCli(['conform', writeSystemFile(system), ...flags, '--jobs', '1', '--out', createScratchFolder()]);
+}
+
+/** Returns the paragraph of a report that begins each finding. */
+export function listFindings({ out }: { out: string }): string[] {
+  return out.match(/^Fix next:.*?\n\n/gms)?.map((text) => text.replace(/\s+/g, ' ')) ?? [];
+}

@@ -1,0 +1,48 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { findMissingServer } from '../../../../src/features/clusters/members/requirements.js';
+import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
+import { openSystemFile } from '../../../../src/run/open-system.js';
+import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
+import { runCli } from '../../../support/cli/run-cli.js';
+import { testUnlessMissing } from '../../../support/external-programs.js';
+import { probeNativeLink } from '../../../support/native-link.js';
+
+const SYSTEM = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata/consumer/system.yaml');
+const testConsumer = testUnlessMissing(probeNativeLink(), findMissingServer(openSystemFile(SYSTEM).cluster!));
+
+const folder = mkdtempSync(join(tmpdir(), 'derived-suite-'));
+afterAll(discardPooledProcesses);
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const conform = (...flags: string[]) => runCli(['conform', SYSTEM, '--jobs', '1', '--out', folder, ...flags]);
+const findBug = (bug: string) => conform('--sim', '--fail-fast', '--no-shrink', '--config', `bug=${bug}`);
+
+testConsumer('finds a handler that is not idempotent, and prints a command that repeats it', async () => {
+  const { code, out } = await findBug('not-idempotent');
+  expect(out).toMatch(/shipped 2 times.\nScenario \d+: order: crash of n1 after KV create shipped and before ACK/);
+  expect(code).toBe(1);
+  const [, ...command] = /npx touchstone (run) (\S+)/.exec(out)!;
+  expect((await runCli([...command, '--out', folder])).code).toBe(1);
+});
+
+testConsumer('passes the correct consumer, with a fault at every step', async () => {
+  const { code, out } = await conform('--sim', '--json');
+  const { conformance, search } = JSON.parse(out);
+  expect([code, conformance.derived.steps, search !== undefined]).toEqual([0, { total: 9, tried: 9 }, true]);
+});
+
+testConsumer('runs in real time, with a badge and a baseline', async () => {
+  const [badge, baseline] = ['badge.svg', 'baseline.txt'].map((name) => join(folder, name));
+  const { code, out } = await conform('--first', '1', '--badge', badge, '--baseline', baseline, '--update-baseline');
+  expect(out).toMatch(/1 +pass +order alone.*Work that a timer begins/s);
+  expect(readFileSync(badge, 'utf8')).toMatch(/1 of 1, \d+ not run/);
+  expect([code, existsSync(baseline)]).toEqual([0, true]);
+});
+
+testConsumer('a bank on JetStream gets a suite', async () => {
+  const system = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata/wire/ledger/system.yaml');
+  const { code, out } = await runCli(['conform', system, '--sim', '--first', '4', '--out', folder]);
+  expect([code, out]).toEqual([0, expect.stringMatching(/1 +pass +transfer alone/)]);
+});

@@ -1,0 +1,138 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { findMissingServer } from '../../../../src/features/clusters/members/requirements.js';
+import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
+import { openSystemFile } from '../../../../src/run/open-system.js';
+import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
+import { runCli } from '../../../support/cli/run-cli.js';
+import { probeProgram, testUnlessMissing } from '../../../support/external-programs.js';
+import { probeNativeLink } from '../../../support/native-link.js';
+
+// Each of these services has a bug at a step or pair that is easy to leave out.
+const TESTDATA = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata/steps');
+const systemOf = (service: string) => join(TESTDATA, service, 'system.yaml');
+const testService = (service: string) =>
+  testUnlessMissing(
+    probeNativeLink(),
+    findMissingServer(openSystemFile(systemOf(service)).cluster!),
+    service === 'undecoded' ? probeProgram('MariaDB', PACKAGE_ROOT, 'mariadbd', '--version') : undefined,
+  );
+
+const folder = mkdtempSync(join(tmpdir(), 'every-step-'));
+afterAll(discardPooledProcesses);
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const conform = (service: string, ...flags: string[]) =>
+  runCli(['conform', systemOf(service), '--jobs', '1', '--no-shrink', '--out', folder, ...flags]);
+
+/** Returns the summary of a service's suite, and the file of each title. */
+async function derive(service: string, ...flags: string[]) {
+  const { system, derived } = JSON.parse((await conform(service, '--first', '1', '--json', ...flags)).out).conformance;
+  const files: string[] = derived.scenarios.map((name: string) => join(folder, `${system}-suite`, `${name}.yaml`));
+  const byTitle = new Map(files.map((file) => [/^scenario: "?(.*?)"?$/m.exec(readFileSync(file, 'utf8'))![1], file]));
+  expect(byTitle.size).toBe(files.length);
+  return { ...derived, byTitle };
+}
+
+const run = (file: string) => runCli(['run', file, '--sim', '--out', folder]);
+
+const CASES: [service: string, steps: number, title: string][] = [
+  ['ticking-stream', 7, 'order: crash of n1 after ACK ORDERS and before KV put shipped'],
+  ['blocking-pop', 4, 'upload: crash of worker1 after BRPOP jobs returns and before SADD done'],
+  ['same-label', 6, 'buy: crash of n1 after SADD log #4 and before SADD log #5'],
+  [
+    'equal-requests',
+    4,
+    'upload: crash of worker1 after BRPOP jobs returns and before SADD done, with no second request',
+  ],
+  ['fifth-step', 16, 'send: crash of n1 after ACK PARCELS #4 and before KV put loaded'],
+  [
+    'provisioning',
+    5,
+    'create: crash of n1 after PUB $JS.API.STREAM.CREATE.* and before PUB $JS.API.CONSUMER.CREATE.*.billing',
+  ],
+  ['procedures', 6, 'pay: crash of n1 after CALL debit and before SELECT credit'],
+  ['undecoded', 5, 'pay: crash of n1 after data from n1 to db1 #3 and before data from n1 to db1 #4'],
+];
+
+for (const [service, total, title] of CASES)
+  testService(service)(`finds the step that breaks ${service}`, async () => {
+    const { steps, byTitle } = await derive(service, '--sim');
+    expect([steps.total, [...byTitle.keys()]]).toEqual([total, expect.arrayContaining([title])]);
+    const { out } = await run(byTitle.get(title));
+    expect(out).toMatch(/^FAIL +rules\//);
+    if (service === 'undecoded') expect(out).toMatch(/POST \/payments .*no reply.* bytes .*fault +crash of n1\n/s);
+  });
+
+testService('equal-requests')('a suite passes although a crash has hit the only request of a scenario', async () => {
+  const { code, out } = await conform('equal-requests', '--sim', '--only', 'crash of n1 after LPUSH');
+  expect([code, out]).toEqual([0, expect.stringContaining('LPUSH jobs, with no second request')]);
+});
+
+testService('hold')('a hold finds a lost update that requests at once miss', async () => {
+  const { byTitle } = await derive('hold', '--sim');
+  expect((await run(byTitle.get('buy and top-up at once'))).out).toMatch(/^PASS/);
+  const held = await run(byTitle.get('buy and top-up at once: buy is held at SET credit'));
+  expect(held.out).toMatch(/^FAIL +rules\/.*hold of SET credit.*INCRBY credit 10.*hold of SET credit ends/s);
+});
+
+testService('hold')('a hold ends with the other operation, or at its limit if that is blocked', async () => {
+  async function measureHold(locks: boolean) {
+    const file = join(TESTDATA, 'hold/race.yaml');
+    const { code, out } = await runCli(['run', file, '--sim', '--config', `locks=${locks}`, '--out', folder]);
+    const lines = readFileSync(/^history +(\S+)/m.exec(out)![1], 'utf8')
+      .trim()
+      .split('\n');
+    const [begin, end] = lines.map((line) => JSON.parse(line)).filter(({ v }) => v === 'fault');
+    return { code, reachesLimit: end.t - begin.t >= 400e6 };
+  }
+  expect(await measureHold(false)).toEqual({ code: 1, reachesLimit: false });
+  expect(await measureHold(true)).toEqual({ code: 0, reachesLimit: true });
+});
+
+testService('pair-limit')('runs the 21st pair, and names the pairs that a limit leaves out', async () => {
+  const { byTitle } = await derive('pair-limit');
+  expect((await run(byTitle.get('publish and retract at once'))).out).toMatch(/^FAIL +rules\//);
+  expect((await derive('pair-limit', '--max-pairs', '19')).omissions).toContain(
+    '2 pairs of operations beyond the limit of 19 (--max-pairs 21 tries all): comment and retract, publish and retract.',
+  );
+});
+
+testService('same-label')('counts and names the steps that a limit leaves out', async () => {
+  const { steps, omissions } = await derive('same-label', '--sim', '--max-steps', '4');
+  expect([steps.total, omissions]).toEqual([
+    6,
+    expect.arrayContaining(['2 steps beyond the limit of 4 (--max-steps 6 tries all): in buy, SADD log #4 to #5.']),
+  ]);
+});
+
+testService('blocking-pop')(
+  'a baseline of the last release does not excuse its bug at a step that it did not know',
+  async () => {
+    const { code, out } = await conform(
+      'blocking-pop',
+      '--sim',
+      '--first',
+      '7',
+      '--baseline',
+      join(TESTDATA, 'blocking-pop/old-baseline.txt'),
+    );
+    expect([code, out]).toEqual([
+      1,
+      expect.stringMatching(/not in the baseline: derived-crash-upload-worker-brpop-jobs/),
+    ]);
+  },
+);
+
+testService('same-label')('a pattern that never matched shows the nearest requests', async () => {
+  const faults = [{ when: { message: 'SADD logs' }, for: '1s', crash: 'n1' }];
+  const file = join(folder, 'typo.yaml');
+  writeFileSync(
+    file,
+    JSON.stringify({ scenario: 'typo', system: systemOf('same-label'), steps: [{ buy: { id: 1 } }], faults }),
+  );
+  expect((await run(file)).out.replace(/\s+/g, ' ')).toContain(
+    'matched "SADD logs". Nearest: "SADD log" from n1 to cache1',
+  );
+});

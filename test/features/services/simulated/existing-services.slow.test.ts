@@ -1,0 +1,178 @@
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { findMissingServer } from '../../../../src/features/clusters/members/requirements.js';
+import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
+import { findNativeLink } from '../../../../src/features/simulators/native/build.js';
+import { openSystemFile } from '../../../../src/run/open-system.js';
+import { compiledEntry, PACKAGE_ROOT } from '../../../../src/support/package-root.js';
+import { runCli } from '../../../support/cli/run-cli.js';
+import { testUnlessMissing } from '../../../support/external-programs.js';
+import { probeNativeLink } from '../../../support/native-link.js';
+
+const DATA = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata');
+const SERVICE = join(DATA, 'existing-service/system.yaml');
+const testService = testUnlessMissing(probeNativeLink(), findMissingServer(openSystemFile(SERVICE).cluster!));
+const folder = mkdtempSync(join(tmpdir(), 'existing-services-'));
+afterAll(discardPooledProcesses);
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+function write(name: string, content: object | string): string {
+  const file = join(mkdtempSync(join(folder, 'case-')), name);
+  writeFileSync(file, typeof content === 'string' ? content : JSON.stringify(content));
+  return file;
+}
+
+async function report(...args: string[]): Promise<string> {
+  const { out, err } = await runCli([...args, '--out', folder]);
+  return (out + err).replace(/\s+/g, ' ');
+}
+
+const run = (system: string, host: string, config = {}) =>
+  report('run', write('scenario.yaml', { system, host, config, steps: ['ask'] }));
+
+for (const [host, addresses] of [
+  ['sim', 'compose'],
+  ['nats', 'exported'],
+])
+  testService(`a service finds its logins, schema and migration at ${addresses} addresses`, async () => {
+    expect(await run(SERVICE, host, { addresses })).toMatch(/^PASS/);
+  });
+
+const IDLE = 'exec sleep 1000';
+
+testService('a kept database gives the same history, until a file that the schema includes changes', async () => {
+  const included = write('included.sql', 'CREATE TABLE t AS SELECT random(), now();');
+  const adapter = write('adapter.mjs', 'export default { open() {}, invoke: async () => ({}) };');
+  const db = { use: 'postgres', schema: write('schema.sql', `\\i ${included}`) };
+  const command = `psql "$DATABASE_URL" -c 'TABLE t' && ${IDLE}`;
+  const migrate = `psql "$DATABASE_URL" -c 'INSERT INTO t SELECT random(), now()'`;
+  const members = { count: 1, command, migrate, ready: '2 rows', groups: { db } };
+  const system = write('system.yaml', { name: 'service', adapter, operations: { ask: {} }, members });
+  const scenario = write('scenario.yaml', { system, steps: ['ask'] });
+  const cache = mkdtempSync(join(folder, 'cache-'));
+  const env = { ...process.env, XDG_CACHE_HOME: cache, TOUCHSTONE_NATIVE_LINK: dirname(findNativeLink()) };
+  // Only a process of its own can have another cache.
+  function simulate() {
+    const out = mkdtempSync(join(folder, 'out-'));
+    const args = [compiledEntry('src/cli/main.ts'), 'run', scenario, '--sim', '--seed', '1', '--out', out];
+    const { stdout } = spawnSync(process.execPath, args, { env, encoding: 'utf8' });
+    const names = readdirSync(out, { recursive: true, encoding: 'utf8' }).filter((name) => /\.(jsonl|log)$/.test(name));
+    return { stdout, files: names.sort().map((name) => readFileSync(join(out, name), 'latin1')) };
+  }
+  const root = join(cache, 'touchstone', 'installations');
+  const listWriteTimes = () => readdirSync(root).map((name) => statSync(join(root, name, 'install')).mtimeMs);
+  // This file makes the cache unusable.
+  mkdirSync(dirname(root), { mode: 0o700 });
+  writeFileSync(root, '');
+  const { files } = simulate();
+  expect(files.join()).toMatch(/random=0\.\d+/);
+  rmSync(root);
+  expect(simulate().files).toEqual(files);
+  const writeTimes = listWriteTimes();
+  expect(writeTimes).toHaveLength(2);
+  expect(simulate().files).toEqual(files);
+  expect(listWriteTimes()).toEqual(writeTimes);
+  writeFileSync(included, 'CREATE NOVELTY;');
+  expect(simulate().stdout).toMatch(/^BROKEN .*NOVELTY/s);
+});
+
+const groups = { db: { command: `echo up; ${IDLE}`, ready: 'up', url: 'db' } };
+const connect = (address: string) => `bash -c ': </dev/tcp/${address}'`;
+const NEWER_DUMP = '-- PostgreSQL database dump\n-- Dumped by pg_dump version 99.0\nSET novel = 0;\nCREATE NOVELTY;\n';
+const CASES: [name: string, host: string, members: object, text: RegExp][] = [
+  [
+    'a failed migration',
+    'sim',
+    { migrate: ['true', 'echo no table; false'] },
+    /^BROKEN migrate command 2 of n1 .*1: no table/,
+  ],
+  ['a failed migration', 'nats', { migrate: 'echo no table; false', groups }, /^BROKEN the migrate command .*no table/],
+  ['an endless migration', 'sim', { migrate: IDLE }, /^BROKEN .* did not exit within 30 s/],
+  ['a migration as install', 'sim', { install: 'false', groups }, /^BROKEN .*members.migrate/],
+  ['a migration as a group', 'sim', { groups: { job: { command: 'true' } } }, /^BROKEN .*members.migrate/],
+  ['an unknown name', 'sim', { command: connect('database/5432'), groups }, /n1 looked up the name "database"/],
+  [
+    'a wrong port',
+    'sim',
+    { command: `${connect('db/99')}; ${IDLE}`, groups },
+    /refused a connection to port 99 of db1/,
+  ],
+  [
+    'a supervised exit',
+    'sim',
+    { supervised: true, command: `[ -e f ] && ${IDLE}; : >f` },
+    /n1 exited and was restarted/,
+  ],
+  ['an early crash loop', 'sim', { supervised: true, command: 'false', ready: 'up' }, /^BROKEN .* crash loop/],
+  [
+    'a late crash loop',
+    'sim',
+    { supervised: true, command: 'echo up; sleep 0.15', ready: 'up' },
+    /^FAIL .* crash loop/,
+  ],
+  [
+    'a newer dump',
+    'sim',
+    { groups: { db: { use: 'postgres', schema: write('dump.sql', NEWER_DUMP) } } },
+    /dump.sql:4: ERROR: .*from PostgreSQL 99/,
+  ],
+];
+
+for (const [name, host, members, text] of CASES)
+  testService(`the report explains ${name} on the host ${host}`, async () => {
+    const adapter = write(
+      'adapter.mjs',
+      'export default { open() {}, invoke: () => new Promise((end) => setTimeout(end, 200, {})) };',
+    );
+    const system = { name: 'service', adapter, operations: { ask: {} }, members: { command: IDLE, ...members } };
+    expect(await run(write('system.yaml', system), host)).toMatch(text);
+  });
+
+for (const host of ['sim', 'nats'])
+  testService(`the log of a member has what its migration printed on the host ${host}`, async () => {
+    const adapter = write('adapter.mjs', 'export default { open() {}, invoke: async () => ({}) };');
+    const migrate = ['echo no colours >&2', 'echo "loaded with $API_TOKEN"'];
+    const members = {
+      count: 1,
+      command: `echo up; ${IDLE}`,
+      ready: 'up',
+      migrate,
+      env: { API_TOKEN: 'k3y-0f-the-api' },
+      groups,
+    };
+    const system = write('system.yaml', { name: 'service', adapter, operations: { ask: {} }, members });
+    const out = mkdtempSync(join(folder, 'out-'));
+    await runCli(['run', write('scenario.yaml', { system, host, steps: ['ask'] }), '--out', out]);
+    const log = readdirSync(out, { recursive: true, encoding: 'utf8' }).find((name) => name.endsWith('n1.member.log'))!;
+    expect(readFileSync(join(out, log), 'utf8').replace(/^\[t=\S+ /gm, '')).toMatch(
+      /^no colours\nloaded with \*\*\*\nup\n/,
+    );
+  });
+
+for (const [mode, only, text] of [
+  ['exits', 'pay + fault', /n1 exited and was restarted/],
+  ['cached', 'compare', /each trial got fresh members/],
+] as [string, string, RegExp][])
+  testService(`the comparison of a migrated and supervised service passes in the mode ${mode}`, async () => {
+    const redis = 'redis-cli -u $REDIS_URL';
+    const system = write('system.yaml', {
+      name: 'wallet',
+      adapter: join(DATA, 'compare/wallet/adapter.mjs'),
+      operations: { pay: {} },
+      tolerates: { crashes: true, loss: true },
+      limits: { patience: '10s' },
+      members: {
+        ports: ['http'],
+        env: { PORT: '{port.http}', MODE: mode },
+        supervised: true,
+        migrate: `${redis} INCR migrations`,
+        command: `[ $(${redis} GET migrations) = 1 ] && exec node ${DATA}/compare/wallet/app.cjs`,
+        groups: { store: { use: 'redis', user: 'app', password: 'app', database: 2 } },
+      },
+    });
+    const output = await report('conform', system, '--sim', '--jobs', '1', '--only', only);
+    expect(output).toMatch(text);
+    expect(output).toMatch(/All scenarios (that ran )?passed/);
+  });

@@ -1,0 +1,155 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
+import type { ComparisonSummary } from '../../../../src/features/services/report/comparison.js';
+import { readHistoryFile } from '../../../../src/history/io/read.js';
+import { WORK_CHANNEL, type WorkEvent } from '../../../../src/support/work-channel.js';
+import { runCli } from '../../../support/cli/run-cli.js';
+import { LAUNDRY, QUOTES, useServices } from '../../../support/examples/compared-services.js';
+
+// Starts and crashes are what makes the suite of a real application slow, so these tests count them.
+
+const { out, testWith, touchstone } = useServices('simulated');
+
+interface Output {
+  runs: { scenario: string; history: string }[];
+  conformance: { comparison: ComparisonSummary };
+}
+
+function conform(mode: string, ...only: string[]) {
+  return conformWith(QUOTES, '--config', `mode=${mode}`, ...only.flatMap((text) => ['--only', text]));
+}
+
+async function conformWith(system: string, ...flags: string[]) {
+  /** Each stage, and each start of the server within it. */
+  const work: string[] = [];
+  function noteWork(message: unknown): void {
+    const event = message as WorkEvent;
+    const entry = 'stage' in event ? event.stage : event.started === 'n1' ? 'start' : undefined;
+    if (entry === 'start' || (entry !== undefined && entry !== work.at(-1))) work.push(entry);
+  }
+  subscribe(WORK_CHANNEL, noteWork);
+  const result = await runCli(['conform', system, '--sim', '--jobs', '1', '--json', '--out', out, ...flags]);
+  unsubscribe(WORK_CHANNEL, noteWork);
+  const { runs, conformance }: Output = JSON.parse(result.out);
+  const crashes = runs.flatMap(({ scenario, history }) => {
+    const log = readHistoryFile(history);
+    const tests = Array.from(rowsOfKind(log, 'run', 'trial'), (row) => Object(log.body(row).test).name ?? '');
+    return tests.filter((name) => name.startsWith('crash')).map((name) => `${scenario}: ${name}`);
+  });
+  return {
+    code: result.code,
+    work: work.join(' '),
+    text: result.out + result.err,
+    crashes,
+    titles: runs.map(({ scenario }) => scenario),
+    findings: conformance.comparison.findings.map(({ cause, subject, paths }) => `${cause} ${subject} in ${paths}`),
+    ended: runs
+      .toSorted((a, b) => statSync(a.history).mtimeMs - statSync(b.history).mtimeMs)
+      .map(({ scenario }) => scenario.replace('compare ', '')),
+    confirmations: result.err.match(/^Unconfirmed: /gm)?.length ?? 0,
+  };
+}
+
+testWith(QUOTES)('updates with one write share one crash, which follows all races', async () => {
+  const { code, crashes, titles, work } = await conform('correct');
+  // The first race runs after one start, before the search for further states and limits. No scenario runs twice.
+  expect(work).toBe('tracing start races repetition start races tracing races faults start');
+  expect(titles).toEqual([...new Set(titles)]);
+  expect([code, crashes]).toEqual([0, ['compare rate + fault: crash at the reply to POST /rate']]);
+  expect(titles.filter((title) => title.endsWith('fault'))).toEqual([titles.at(-1)]);
+});
+
+testWith(QUOTES)("the shared crash finds a start that deletes another update's data", async () => {
+  expect(await conform('forgets-quotes', 'fault')).toMatchObject({
+    code: 1,
+    findings: ['1 rate + fault in quotes'],
+  });
+});
+
+testWith(QUOTES)('an update with two writes gets its own crashes', async () => {
+  const { code, findings } = await conform('torn', 'fault');
+  expect([code, findings]).toEqual([1, [expect.stringMatching(/^1 quote \+ fault in /)]]);
+});
+
+testWith(QUOTES)('an update that is asked for by name gets a crash', async () => {
+  const { code, crashes } = await conform('correct', 'price + fault', 'quote + fault');
+  expect([code, crashes.length]).toEqual([0, 2]);
+});
+
+testWith(QUOTES)('each cause is confirmed once, and its further pairs run last', async () => {
+  const pairs = ['price + price', 'discount + discount', 'discount + price', 'rate + rate', 'quote + quote'];
+  const { code, findings, confirmations, ended, work } = await conform('two-races', ...pairs);
+  expect([code, confirmations, work.match(/findings start/g)?.length, work.match(/start/g)?.length]).toEqual([
+    1, 2, 2, 4,
+  ]);
+  expect(findings.toSorted()).toEqual([
+    '1 discount + discount in item.price',
+    '1 discount + price in item.price',
+    '1 price + price in item.price',
+    '2 rate + rate in item.stars',
+  ]);
+  expect(ended.indexOf('quote + quote')).toBe(1);
+});
+
+testWith(QUOTES)('an exit is confirmed once, whichever update shows it', async () => {
+  const flags = ['--config', 'mode=exits', '--only', 'fault'];
+  const { code, confirmations, text } = await conformWith(join(dirname(QUOTES), 'losses.yaml'), ...flags);
+  expect([code, confirmations, text.match(/"because": "protocol\/died/g)?.length]).toEqual([1, 1, 2]);
+  expect(text).toMatch(/"otherFindings": \[\s*"protocol\/died[^\n]*"\s*\]/);
+});
+
+testWith(QUOTES)('a finding of the first races is confirmed once, and counts in the whole suite', async () => {
+  const { code, findings, confirmations, titles } = await conform('two-races');
+  expect([code, confirmations, findings[0], titles[0]]).toEqual([
+    1,
+    2,
+    '1 price + price in item.price',
+    'compare price + price',
+  ]);
+});
+
+testWith(QUOTES)('--for ends the tracing too, and lists what that leaves out', async () => {
+  const { code, titles, text } = await conformWith(QUOTES, '--for', '1ms');
+  expect([code, titles]).toEqual([0, ['compare price + price']]);
+  expect(text).toMatch(/"derived-compare-rate-rate",\s*"reason": "for"/);
+  expect(text).toContain('the search for them would have used up --for');
+});
+
+testWith(QUOTES)('with a baseline, --for does not change which scenarios the suite has', async () => {
+  const { code, text } = await conformWith(
+    QUOTES,
+    '--for',
+    '1ms',
+    '--baseline',
+    join(out, 'baseline.txt'),
+    '--update-baseline',
+  );
+  expect([code, text.includes('would have used up --for')]).toEqual([0, false]);
+});
+
+testWith(QUOTES)('--fail-fast in the first races lists the search that it leaves out', async () => {
+  const { code, titles, text } = await conformWith(QUOTES, '--config', 'mode=two-races', '--fail-fast');
+  expect([code, titles]).toEqual([1, ['compare price + price']]);
+  expect(text).toContain('the suite stopped before the search for them');
+});
+
+testWith(QUOTES)('a session that is cached in memory costs another "given" for each trial, and no start', async () => {
+  const { code, work } = await conformWith(join(dirname(QUOTES), 'sessions.yaml'));
+  expect([code, work.match(/start/g)?.length]).toEqual([0, 2]);
+});
+
+testWith(LAUNDRY)('a job that follows each request at the same delay needs no watch of the idle members', async () => {
+  const [code] = await touchstone('conform', LAUNDRY, '--dry-run');
+  const ticks = readFileSync(join(out, 'laundry-dry-run/n1.log'), 'utf8').match(/alive/g)!.length;
+  expect(code).toBe(0);
+  expect(10 * ticks).toBeLessThan(240);
+});
+
+testWith(LAUNDRY)('a request that takes another path gets the long wait again', async () => {
+  await touchstone('conform', LAUNDRY, '--dry-run', '--config', 'mode=folds');
+  const folder = readdirSync(out).find((name) => name.startsWith('laundry-suite-'))!;
+  const scenario = readFileSync(join(out, folder, 'derived-compare-dry-dry.yaml'), 'utf8');
+  expect(Number(/wait: (\d+)ms\n/.exec(scenario)![1])).toBeGreaterThan(23_000);
+});

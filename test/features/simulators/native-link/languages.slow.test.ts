@@ -1,0 +1,73 @@
+import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
+import { shrink } from '../../../../src/features/search/shrink/shrink.js';
+import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
+import { repeatThoroughly } from '../../../../src/run/determinism.js';
+import { SCENARIO_CONTEXT } from '../../../../src/run/open-scenario.js';
+import { openSystemFile } from '../../../../src/run/open-system.js';
+import { runScenario } from '../../../../src/run/run.js';
+import { checkInSimulation } from '../../../../src/run/simulate.js';
+import { parseScenario } from '../../../../src/scenario/parse.js';
+import { inTempDir } from '../../../campaigns/temp-dir.js';
+import { probeProgram, testUnlessMissing } from '../../../support/external-programs.js';
+import { NATIVE_COUNTERS } from '../../../support/native-counters.js';
+import { probeNativeLink } from '../../../support/native-link.js';
+
+const SEEDS = Array.from({ length: 60 }, (_, i) => i + 1);
+const testIn = (language: string) =>
+  testUnlessMissing(probeNativeLink(), probeProgram(language, '.', ...NATIVE_COUNTERS[language].probe));
+
+function scenarioOf(language: string, fields: object, ...args: string[]) {
+  const { system, build } = NATIVE_COUNTERS[language];
+  const document = {
+    scenario: language,
+    system,
+    seed: 1,
+    simulator: 'native',
+    nodes: { count: 1, run: { command: [...build(), ...args], transport: 'stdio' } },
+    workload: { clients: 4, operations: 24 },
+    ...fields,
+  };
+  return parseScenario(JSON.stringify(document), 'counter.yaml', SCENARIO_CONTEXT, openSystemFile);
+}
+
+function findFailure(language: string, fields: object, ...args: string[]) {
+  const scenario = scenarioOf(language, fields, ...args);
+  return SEEDS.map((seed) => ({ ...scenario, seed })).find((one) =>
+    violatedRules(checkInSimulation(one).checks).includes('counter/final-value'),
+  );
+}
+
+afterEach(discardPooledProcesses);
+
+for (const language of Object.keys(NATIVE_COUNTERS)) {
+  testIn(language)(`${language} passes in real time and in the simulator, where its run repeats`, async () => {
+    const scenario = scenarioOf(language, { limits: { quiet: '200ms' } });
+    const simulated = checkInSimulation(scenario);
+    expect(simulated.verdict.verdict).toBe('pass');
+    expect(repeatThoroughly(scenario, simulated.serialize())).toBeUndefined();
+    const real = await inTempDir((out) => runScenario(scenario, { host: { kind: 'nats', broker: 'embedded' }, out }));
+    expect(real.verdict.verdict).toBe('pass');
+  });
+}
+
+for (const [language, place] of [
+  ['C++', /^counter\.cpp:\d+/],
+  ['Rust with threads', /^lib\.rs:\d+/],
+] as const) {
+  testIn(language)(`a lost update in ${language} shrinks to a stall at a source line`, async () => {
+    const shrunk = await shrink(findFailure(language, {}, 'race')!, 'counter/final-value');
+    expect(shrunk!.operations).toBeLessThanOrEqual(5);
+    expect(shrunk!.document.stalls).toMatchObject([{ at: expect.stringMatching(place) }]);
+  });
+}
+
+testIn('Python with SQLite')('SQLite loses commits in a crash only without its sync', async () => {
+  const crash = {
+    workload: { clients: 2, think: '20ms', duration: '1s' },
+    faults: [{ at: '400ms', for: '50ms', crash: 'n0' }],
+  };
+  const failure = findFailure('Python with SQLite', crash, 'no-sync');
+  expect(failure).toBeDefined();
+  const fixed = scenarioOf('Python with SQLite', { ...crash, seed: failure!.seed });
+  expect(checkInSimulation(fixed).verdict.verdict).toBe('pass');
+});

@@ -1,0 +1,78 @@
+import { openScenario } from '../../../../src/run/open-scenario.js';
+import { runInSimulation } from '../../../../src/run/simulate.js';
+import { withNodeCommand } from '../../../../src/scenario/overrides.js';
+import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
+import { printedLines, storedEvents, useNodePrograms } from '../../../support/examples/node-programs.js';
+
+const { simulate, printed } = useNodePrograms();
+
+describe.each([
+  ['nats', ['BAD_PAYLOAD', 'CONNECTION_DRAINING', 'CONNECTION_CLOSED', 'TIMEOUT']],
+  ['@nats-io/transport-node', ['TypeError', 'DrainingConnectionError', 'ClosedConnectionError', 'TimeoutError']],
+])('%s', (name, [badPayload, draining, closed, timeout]) => {
+  const connect = `
+    import { connect, headers } from '${name}';
+    const connection = await connect({ servers: process.env.TOUCHSTONE_NATS_URL });`;
+
+  test('delivers to an iterator, and publishes bytes with headers', () => {
+    const result = simulate(`${connect}
+      await new Promise((done) => setTimeout(done, 5));
+      for await (const message of connection.subscribe(IN)) {
+        const { src, dest, body } = message.json();
+        log(body.type, message.subject === IN, message.headers.get('Ts-Delivery'), message.data.constructor.name,
+          message.string() === new TextDecoder().decode(message.data));
+        const order = headers();
+        order.set('Ts-Seq', '1');
+        order.set('Ts-Seen', '1');
+        const envelope = { src: dest, dest: src, body: { type: 'init_ok', in_reply_to: body.msg_id, text: 'é' } };
+        connection.publish(OUT + '.' + src, new TextEncoder().encode(JSON.stringify(envelope)), { headers: order });
+        break;
+      }
+      await connection.flush();
+      await serve();`);
+    expect(printedLines(result)).toEqual(['init true 1 Buffer true']);
+    expect(storedEvents(result).find((event) => JSON.stringify(event).includes('é'))).toMatchObject({
+      seq: 1,
+      seen: 1,
+    });
+  });
+
+  test('drains and closes, and fails with the errors of the package', () => {
+    const lines = printed(`${connect}
+      const describe = (error) => log(error.code ?? error.name);
+      const attempt = (call) => { try { call(); } catch (error) { describe(error); } };
+      await new Promise((done) => connection.subscribe('other', { timeout: 5, callback: (error) => done(describe(error)) }));
+      const once = connection.subscribe(IN, { max: 1, callback: (_, message) => reply(connection, message.json()) });
+      await once.closed;
+      log(once.getReceived(), once.isClosed());
+      attempt(() => connection.publish(OUT + '.n1', {}));
+      const loops = [connection.status(), connection.subscribe(IN)].map(async (items) => { for await (const _ of items); });
+      const drained = connection.drain();
+      attempt(() => connection.subscribe(IN));
+      await Promise.all([drained, ...loops]);
+      log(await connection.closed(), connection.isClosed());
+      attempt(() => connection.publish(OUT + '.n1', '{}'));
+      process.on('exit', () => log('exit'));`);
+    expect(lines).toEqual([timeout, '1 true', badPayload, draining, 'undefined true', closed, 'exit']);
+  });
+});
+
+test('a publication leaves when its handler has returned, as with the real clients', () => {
+  const result = simulate(`
+    const connection = await serve();
+    const report = (kind) => connection.publish(process.env.TOUCHSTONE_EVENTS, JSON.stringify({ kind }));
+    setTimeout(() => report('sent-event'), 10);
+    setTimeout(() => process.exit(report('lost-event')), 20);`);
+  expect(new Set(JSON.stringify(storedEvents(result)).match(/\w+-event/g))).toEqual(new Set(['sent-event']));
+});
+
+test('an example passes with crashes, and a reused process repeats the history byte for byte', () => {
+  const scenario = withNodeCommand(
+    openScenario(`${PACKAGE_ROOT}/scenarios/paxos-bank/reference-vote-then-restart.yaml`),
+    [process.execPath, `${PACKAGE_ROOT}/examples/paxos-bank/javascript/node.mjs`],
+  );
+  const first = runInSimulation(scenario);
+  const second = runInSimulation(scenario);
+  expect(first.verdict.verdict).toBe('pass');
+  expect(Buffer.from(second.bytes!).equals(first.bytes!)).toBe(true);
+});

@@ -1,0 +1,42 @@
+import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
+import { runInSimulation } from '../../../src/run/simulate.js';
+import { withMutant } from '../../../src/scenario/overrides.js';
+import { parseScenario } from '../../../src/scenario/parse.js';
+import { readRepositoryFile, repositoryFiles } from '../../../tools/lint/source-files.js';
+import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
+
+/** A YAML block is a scenario unless its info string has a second word, as in "yaml workflow". */
+const blocks = repositoryFiles()
+  .filter((file) => /^(README|(specs|docs)\/.*)\.md$/.test(file))
+  .flatMap((file) =>
+    parseCodeBlocks(readRepositoryFile(file))
+      .filter(({ info }) => /^ya?ml$/.test(info))
+      .map(({ text, line }) => ({ file, text, where: `${file}:${line}` })),
+  );
+
+test('the documentation contains scenarios', () => {
+  expect(blocks.map(({ file }) => file)).toEqual(
+    expect.arrayContaining(['docs/concepts.md', 'specs/branch-bank/README.md']),
+  );
+});
+
+test.each(blocks)('the scenario at $where meets its expectation', ({ file, text, where }) => {
+  const { asExpected, verdict, unmet } = runInSimulation(parseScenario(text, where, SCENARIO_CONTEXT));
+  expect({ asExpected, because: verdict.because, unmet }).toMatchObject({ asExpected: true, unmet: [] });
+  if (file.startsWith('specs/')) expect(verdict.verdict).toBe('pass');
+});
+
+const withMutants = blocks.flatMap((block) => {
+  const mutant = /Fails with --mutant ([\w-]+)/.exec(block.text)?.[1];
+  return mutant === undefined ? [] : [{ ...block, mutant }];
+});
+
+test('the guide has a scenario and a mutant for each of the six properties', () => {
+  expect(withMutants).toHaveLength(6);
+});
+
+test.each(withMutants)('$mutant fails the check that the scenario at $where names', ({ text, where, mutant }) => {
+  const scenario = parseScenario(text, where, SCENARIO_CONTEXT);
+  const { checks } = runInSimulation(withMutant(scenario, mutant));
+  expect(checks.find(({ checker }) => checker === scenario.checks[0]!.name)?.verdict).toBe('fail');
+});
