@@ -1,3 +1,4 @@
+import '../src/features/index.js';
 import { Command, Option } from 'commander';
 import { parseIntegerOption } from '../test/campaigns/integer-option.js';
 import { benchComparing, COMPARING_ROWS, type ComparingOptions } from './comparing.js';

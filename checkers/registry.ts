@@ -1,4 +1,3 @@
-import { compare } from '../src/features/services/compare/checker.js';
 import { causalDelivery, causalOrder } from './causal-delivery/checker.js';
 import type { Checker } from './core/checker.js';
 import { moneyConservation } from './money-conservation/checker.js';
@@ -61,7 +60,6 @@ export const CHECKERS: Readonly<Record<string, Checker>> = {
   'lock-safety': lockSafety,
   durability,
   resharding,
-  compare,
   invariants,
   protocol,
   progress,

@@ -17,6 +17,7 @@ interface Modules {
 }
 
 const [checkout, mode, ...files] = process.argv.slice(2);
+await import(join(checkout, 'dist/src/features/index.js'));
 const load = (path: string): Promise<Modules> => import(pathToFileURL(join(checkout, 'dist/src', path)).href);
 const [determinism, opener, simulator] = await Promise.all(
   ['run/determinism.js', 'run/open-scenario.js', 'run/simulate.js'].map(load),

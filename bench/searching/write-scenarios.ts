@@ -8,6 +8,7 @@ import type { planGeneratedSource as PlanGeneratedSource } from '../generated-so
  * generates for each seed to FOLDER/SEED.yaml.
  */
 const [checkout, system, folder, ...seeds] = process.argv.slice(2) as [string, string, string, ...string[]];
+await import(join(checkout, 'dist/src/features/index.js'));
 const { planGeneratedSource } = (await import(join(checkout, 'dist/bench/generated-source.js'))) as {
   planGeneratedSource: typeof PlanGeneratedSource;
 };

@@ -18,6 +18,7 @@ export interface SimulationCost {
  * Child process, started as `worker.js FOLDER SCENARIO`. Runs seeds of a scenario using the built checkout in FOLDER.
  */
 const [folder, name] = process.argv.slice(2) as [string, string];
+await import(join(folder, 'dist/src/features/index.js'));
 const { trySeeds } = (await import(join(folder, 'dist/src/features/search/explore/try-seeds.js'))) as {
   trySeeds: typeof TrySeeds;
 };

@@ -4,89 +4,13 @@ import { describeInstalledExamples } from '../app/installed-examples.js';
 import { withCommandCache } from '../support/command-cache.js';
 import { VERSION } from '../support/package-root.js';
 import { maskSecrets, redactUrls } from '../support/redact.js';
-import type { AddCommand } from './command.js';
+import { COMMANDS, type CommandRow } from './command-table.js';
 import type { CliConsole } from './console.js';
 import { handleCliError, translateExitCode } from './error-handler.js';
 import { groupFlags } from './flags/flag-groups.js';
 import { guardOutputFlags } from './flags/output-flags.js';
 
-/** The commands in the order of the help. Each is imported lazily, so that startup loads only the code that the command needs. */
-const COMMAND_TABLE: Readonly<Record<string, { summary: string; load(): Promise<AddCommand> }>> = {
-  run: {
-    summary: 'run scenarios, record every event, and check the history',
-    load: async () => (await import('./commands/run.js')).addRunCommand,
-  },
-  check: {
-    summary: 'check histories, logs of other tools or assignment outputs',
-    load: async () => (await import('./commands/check.js')).addCheckCommand,
-  },
-  init: {
-    summary: 'create a starter node, or the system file of a service',
-    load: async () => (await import('./commands/init.js')).addInitCommand,
-  },
-  conform: {
-    summary: 'run the conformance suite of a node or a service',
-    load: async () => (await import('./commands/conform.js')).addConformCommand,
-  },
-  explore: {
-    summary: 'search for bugs with many seeds or generated scenarios',
-    load: async () => (await import('../features/search/commands/explore.js')).addExploreCommand,
-  },
-  show: {
-    summary: "print a history's events, violations, traffic or logs",
-    load: async () => (await import('./commands/show.js')).addShowCommand,
-  },
-  report: {
-    summary: 'write an HTML report of a history',
-    load: async () => (await import('./commands/report.js')).addReportCommand,
-  },
-  replay: {
-    summary: 'repeat a recorded run, and report the first difference',
-    load: async () => (await import('../features/search/commands/replay.js')).addReplayCommand,
-  },
-  list: {
-    summary: 'list systems, scenarios, rules, faults, mutants and more',
-    load: async () => (await import('./commands/list.js')).addListCommand,
-  },
-  shell: {
-    summary: 'run commands and faults on a cluster, line by line',
-    load: async () => (await import('../features/shell/command.js')).addShellCommand,
-  },
-  maelstrom: {
-    summary: 'test a node that was written for Maelstrom',
-    load: async () => (await import('../features/maelstrom/command/command.js')).addMaelstromCommand,
-  },
-  bench: {
-    summary: 'measure throughput and latency under load',
-    load: async () => (await import('../features/bench/command.js')).addBenchCommand,
-  },
-  reshard: {
-    summary: 'plan which accounts to move between clusters',
-    load: async () => (await import('../features/bench/reshard/command.js')).addReshardCommand,
-  },
-  verify: {
-    summary: 'verify a certificate against its history',
-    load: async () => (await import('../features/logs/verify-command.js')).addVerifyCommand,
-  },
-  selftest: {
-    summary: 'test the checkers with mutants or mutated histories',
-    load: async () => (await import('../features/selftest/command.js')).addSelftestCommand,
-  },
-  worker: {
-    summary: 'simulate seeds for commands that use --workers',
-    load: async () => (await import('../features/workers/command.js')).addWorkerCommand,
-  },
-  join: {
-    summary: 'run one node of a run that was started with --external',
-    load: async () => (await import('./commands/join.js')).addJoinCommand,
-  },
-  completion: {
-    summary: 'print a tab-completion script for bash, zsh or fish',
-    load: async () => (await import('./commands/completion.js')).addCompletionCommand,
-  },
-};
-
-const COMMANDS = Object.keys(COMMAND_TABLE);
+const listCommands = () => Object.values(COMMANDS).sort((a, b) => a.position - b.position);
 
 /** Returns the commander program with every command, without running it. The command reference is generated from it. */
 export function createFullProgram(): Promise<Command> {
@@ -98,7 +22,7 @@ export function createFullProgram(): Promise<Command> {
     interruptible: (work) => work(new AbortController().signal),
     program: ['touchstone'],
   };
-  return createProgram(COMMANDS, silent, () => {});
+  return createProgram(listCommands(), silent, () => {});
 }
 
 /** Runs a command line, given as the arguments after the program name, and returns its exit code. Never throws. */
@@ -119,7 +43,7 @@ export async function runCommandLine(args: readonly string[], console: CliConsol
 }
 
 async function createProgram(
-  commands: readonly string[],
+  commands: readonly CommandRow[],
   console: CliConsole,
   finish: (code: number) => void,
 ): Promise<Command> {
@@ -136,8 +60,7 @@ async function createProgram(
     })
     .hook('preAction', (_, command) => guardOutputFlags(command))
     .addHelpText('after', EXIT_CODES);
-  for (const name of commands) {
-    const { summary, load } = COMMAND_TABLE[name];
+  for (const { summary, load } of commands) {
     (await load())(program, console, finish);
     program.commands.at(-1)!.summary(summary);
   }
@@ -146,9 +69,11 @@ async function createProgram(
 }
 
 /** Returns the commands that a command line needs. Help, completion and an unknown command need all of them. */
-function commandsToLoad([first]: readonly string[]): string[] {
+function commandsToLoad([first]: readonly string[]): CommandRow[] {
   if (first === '--version' || first === '-V') return [];
-  return first !== undefined && first !== 'completion' && COMMANDS.includes(first) ? [first] : COMMANDS;
+  return first !== undefined && first !== 'completion' && Object.hasOwn(COMMANDS, first)
+    ? [COMMANDS[first]]
+    : listCommands();
 }
 
 const INTRODUCTION = `Touchstone is a test oracle and conformance checker for distributed systems.

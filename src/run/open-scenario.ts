@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { CHECKERS } from '../../checkers/registry.js';
 import type { System } from '../banks/system/system.js';
 import { resolveMemberDate } from '../features/clusters/members/member-date.js';
 import type { History } from '../history/history.js';
@@ -10,10 +11,10 @@ import type { ScenarioRegistries } from '../scenario/registries.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { ScenarioError } from '../scenario/scenario-error.js';
 import { resolveCommandPaths } from './command-paths.js';
-import { CHECKER_REGISTRY, openSystemFile, systemReference } from './open-system.js';
+import { openSystemFile, systemReference } from './open-system.js';
 
 /** The checkers, options and rules that a scenario may refer to. */
-export const SCENARIO_CONTEXT: ScenarioRegistries = { checkers: CHECKER_REGISTRY };
+export const SCENARIO_CONTEXT: ScenarioRegistries = { checkers: CHECKERS };
 
 /** For scenarios from a history or an assignment input, whose operations may name unknown nodes and accounts. */
 export const RECORDED_SCENARIO_CONTEXT: ScenarioRegistries = { ...SCENARIO_CONTEXT, allowUnknownNames: true };

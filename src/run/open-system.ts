@@ -9,17 +9,8 @@ import type { SetupPlace } from '../features/clusters/adapter/api/members.js';
 import { addMemberSecrets, addRequestSecrets } from '../features/clusters/members/cluster-layout.js';
 import { readServerVersion } from '../features/clusters/members/requirements.js';
 import { listSetupProblems } from '../features/clusters/members/setup-problems.js';
-import type { ScenarioRegistries } from '../scenario/registries.js';
 import type { NodeRun, Scenario } from '../scenario/scenario.js';
 import { isSystemPath, loadSystemFile } from '../scenario/system-file/load.js';
-
-/** The built-in checkers, with their options and rules. */
-export const CHECKER_REGISTRY: ScenarioRegistries['checkers'] = Object.fromEntries(
-  Object.values(CHECKERS).map(({ name, says, options, rules }) => [
-    name,
-    { says, options, rules: Object.keys(rules) } as const,
-  ]),
-);
 
 const MACHINE = {
   readVersion: readServerVersion,
@@ -36,7 +27,7 @@ const systemsByPath = new Map<string, System>();
 export function openSystemFile(path: string): System {
   const file = resolve(path);
   const system = systemsByPath.get(file) ?? {
-    ...loadSystemFile(file, { checkers: CHECKER_REGISTRY }, MACHINE),
+    ...loadSystemFile(file, { checkers: CHECKERS }, MACHINE),
     file,
   };
   ownCheckersOf(system);

@@ -109,7 +109,7 @@ function withSystem(
   if (source === undefined) return registries;
   if (typeof source === 'function' && (typeof name !== 'string' || !isSystemPath(name))) return registries;
   const system = typeof source === 'function' ? source(name as string) : source;
-  const own = (system.checkers ?? []).map((checker) => [checker.name, { rules: Object.keys(checker.rules) }]);
+  const own = (system.checkers ?? []).map((checker) => [checker.name, { rules: checker.rules }]);
   return {
     ...registries,
     systems: { [typeof name === 'string' ? name : system.name]: system },

@@ -3,8 +3,8 @@ import type { Fault } from '../run/faults/fault.js';
 
 /** The checkers, systems and faults that a scenario may name. */
 export interface ScenarioRegistries {
-  /** For each checker, its description, the names of its rules and, if it takes options, their JSON Schema. */
-  checkers: Readonly<Record<string, { says?: string; options?: object; rules: readonly string[] }>>;
+  /** For each checker, its description, its rules by name and, if it takes options, their JSON Schema. */
+  checkers: Readonly<Record<string, { says?: string; options?: object; rules: object }>>;
   /** Defaults to the built-in systems. */
   // biome-ignore lint/suspicious/noExplicitAny: the configuration type differs per system.
   systems?: Readonly<Record<string, System<any>>>;

@@ -1,3 +1,4 @@
+import '../../src/features/index.js';
 import { randomInt } from 'node:crypto';
 import { Command, InvalidArgumentError } from 'commander';
 import type { SeedTally } from '../../src/features/search/explore/tally.js';

@@ -6,6 +6,9 @@ export const NODE_ENTRY = 'src/api/node.ts';
 
 export const COMMAND_ENTRY = 'src/cli/main.ts';
 
+/** The bundle loads this file before the library, the command or one of `WORKER_ENTRIES`. */
+export const FEATURE_LIST = 'src/features/index.ts';
+
 /** The processes and threads that need much of the product. */
 export const WORKER_ENTRIES = [
   'src/app/run/run-worker.ts',

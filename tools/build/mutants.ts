@@ -1,3 +1,4 @@
+import '../../src/features/index.js';
 import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { brotliCompressSync, constants } from 'node:zlib';

@@ -3,7 +3,14 @@ import { basename, dirname, join, relative } from 'node:path';
 import { type BuildOptions, build, type Plugin } from 'esbuild';
 import { compiledEntry, PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { runEsbuild } from './bundle.js';
-import { COMMAND_ENTRY, LIBRARY_ENTRIES, NODE_ENTRY, STANDALONE_ENTRIES, WORKER_ENTRIES } from './entry-points.js';
+import {
+  COMMAND_ENTRY,
+  FEATURE_LIST,
+  LIBRARY_ENTRIES,
+  NODE_ENTRY,
+  STANDALONE_ENTRIES,
+  WORKER_ENTRIES,
+} from './entry-points.js';
 import type { BuiltFile } from './update-dist.js';
 
 const require = createRequire(import.meta.url);
@@ -15,7 +22,7 @@ const require = createRequire(import.meta.url);
  */
 export async function bundleProduct(): Promise<BuiltFile[]> {
   const loaders = [COMMAND_ENTRY, ...WORKER_ENTRIES, ...LIBRARY_ENTRIES].map(
-    (entry) => `'${entry}': () => require('./${entry}')`,
+    (entry) => `'${entry}': () => (require('./${FEATURE_LIST}'), require('./${entry}'))`,
   );
   const files = await Promise.all([
     runEsbuild({

@@ -1,3 +1,4 @@
+import '../../src/features/index.js';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { load } from 'js-yaml';

@@ -119,17 +119,18 @@ test('no two product files export the same name', () => {
   expect([...filesByName].filter(([, paths]) => paths.length > 1)).toEqual([]);
 });
 
-test('src/ has no loose files, and checkers/ only its README and its registry', () => {
+test('src/ has only feature.ts as a loose file, and checkers/ only its README and its registry', () => {
   expect(files.filter((file) => /^(src|checkers)\/[^/]+$/.test(file))).toEqual([
     'checkers/README.md',
     'checkers/registry.ts',
+    'src/feature.ts',
   ]);
 });
 
 test('there are no barrel files and no catch-all names such as utils', () => {
   const barrels = nonTests
-    // The public API has the only intended lists of re-exports.
-    .filter(({ path }) => path !== 'src/api/exports.ts' && path !== 'src/api/node.ts')
+    // The public API has the only intended lists of re-exports, and the list of features is the only index.
+    .filter(({ path }) => !/^src\/(api\/(exports|node)|features\/(exports|index))\.ts$/.test(path))
     .filter(({ path, text }) => /(^|\/)index\.ts$/.test(path) || (importsOf(text).length > 0 && onlyReExports(text)))
     .map(({ path }) => path);
   const vague = files

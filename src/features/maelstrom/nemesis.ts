@@ -29,9 +29,11 @@ export function createNemesisFault(registry: Readonly<Record<string, Fault>>): F
       'at once, and each later change follows after a random time of up to twice the interval. A partition drops ' +
       'messages, and separates one node, less than a third, two halves, or overlapping majorities. A crash, pause or power loss ' +
       'hits one node, a minority, a majority or all nodes',
-    schema: {
-      title: 'kind of fault',
-      enum: Object.values(registry).flatMap(({ name, sample }) => (sample === undefined ? [] : name)),
+    get schema() {
+      return {
+        title: 'kind of fault',
+        enum: Object.values(registry).flatMap(({ name, sample }) => (sample === undefined ? [] : name)),
+      };
     },
     siblings: {
       interval: {

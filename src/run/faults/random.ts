@@ -29,45 +29,13 @@ interface RandomOptions {
 type ChosenFault = Omit<GeneratedFault, 'lasts'>;
 type WeightedFault = ChosenFault & { weight: number };
 
-/** Builds the `random` fault, which keeps generating faults from `registry`, chosen by weight. */
+/** Builds the `random` fault, which keeps generating faults from `registry`, chosen by weight. Features may add to it later. */
 export function createRandomFault(registry: Readonly<Record<string, Fault>>): Fault<RandomOptions> {
-  const eligible = Object.values(registry).filter(({ sample }) => sample !== undefined);
   return {
     name: 'random',
     says: 'injects random faults, as in {rate: 2/s, of: {crash: 1, partition: 2}, for: 50ms}; "of" gives the weight of each kind of fault, or lists faults with their options, as in [{pause: leader, weight: 2}, {loss: 0.5}]; "for" gives their duration, and either "rate" or "every" (an interval) how often one begins',
-    schema: {
-      type: 'object',
-      required: ['of', 'for'],
-      additionalProperties: false,
-      properties: {
-        rate: {
-          title: 'rate',
-          description: 'Average number of faults that begin per second (s), minute (m) or millisecond (ms).',
-          type: 'string',
-          pattern: '^\\d{1,6}(\\.\\d{1,6})?/(ms|s|m)$',
-          examples: ['2/s', '0.5/s', '10/m'],
-        },
-        every: {
-          ...DISTRIBUTION_SCHEMA,
-          description: 'The time between the starts of two faults. An alternative to "rate".',
-        },
-        of: {
-          description:
-            'The kinds of fault to choose from, each with its relative weight, or a list of faults with their options.',
-          anyOf: [
-            {
-              type: 'object',
-              minProperties: 1,
-              additionalProperties: false,
-              properties: Object.fromEntries(
-                eligible.map(({ name, says }) => [name, { description: says, type: 'number', minimum: 0 }]),
-              ),
-            },
-            { type: 'array', minItems: 1, items: { title: 'fault', anyOf: eligible.map(listedFaultSchema) } },
-          ],
-        },
-        for: { ...DISTRIBUTION_SCHEMA, description: 'How long each fault lasts.' },
-      },
+    get schema() {
+      return randomSchema(registry);
     },
     lasting: true,
     resolve: (value, _siblings, targets) => resolve(value as RandomConfig, registry, targets),
@@ -82,6 +50,44 @@ export function createRandomFault(registry: Readonly<Record<string, Fault>>): Fa
       },
     },
     unsupported: ({ impossible }) => impossible,
+  };
+}
+
+function randomSchema(registry: Readonly<Record<string, Fault>>): object {
+  const eligible = Object.values(registry).filter(({ sample }) => sample !== undefined);
+  return {
+    type: 'object',
+    required: ['of', 'for'],
+    additionalProperties: false,
+    properties: {
+      rate: {
+        title: 'rate',
+        description: 'Average number of faults that begin per second (s), minute (m) or millisecond (ms).',
+        type: 'string',
+        pattern: '^\\d{1,6}(\\.\\d{1,6})?/(ms|s|m)$',
+        examples: ['2/s', '0.5/s', '10/m'],
+      },
+      every: {
+        ...DISTRIBUTION_SCHEMA,
+        description: 'The time between the starts of two faults. An alternative to "rate".',
+      },
+      of: {
+        description:
+          'The kinds of fault to choose from, each with its relative weight, or a list of faults with their options.',
+        anyOf: [
+          {
+            type: 'object',
+            minProperties: 1,
+            additionalProperties: false,
+            properties: Object.fromEntries(
+              eligible.map(({ name, says }) => [name, { description: says, type: 'number', minimum: 0 }]),
+            ),
+          },
+          { type: 'array', minItems: 1, items: { title: 'fault', anyOf: eligible.map(listedFaultSchema) } },
+        ],
+      },
+      for: { ...DISTRIBUTION_SCHEMA, description: 'How long each fault lasts.' },
+    },
   };
 }
 

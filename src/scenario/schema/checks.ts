@@ -42,5 +42,7 @@ export function expectationSchema(registries: CompleteRegistries): GrammarSchema
 }
 
 function rulesOf(registries: CompleteRegistries): string[] {
-  return Object.entries(registries.checkers).flatMap(([name, { rules }]) => rules.map((rule) => `${name}/${rule}`));
+  return Object.entries(registries.checkers).flatMap(([name, { rules }]) =>
+    Object.keys(rules).map((rule) => `${name}/${rule}`),
+  );
 }

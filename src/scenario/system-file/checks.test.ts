@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { CHECKER_REGISTRY } from '../../run/open-system.js';
+import { CHECKERS } from '../../../checkers/registry.js';
 import { loadSystemFile } from './load.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'member-checks-'));
@@ -13,7 +13,7 @@ function loadSpec(bank: string, prints?: object) {
   const file = join(folder, `system-${++files}.yaml`);
   const members = { count: 2, command: 'peer', prints };
   writeFileSync(file, JSON.stringify({ name: 'own', extends: bank, adapter: './adapter.mjs', members }));
-  return loadSystemFile(file, { checkers: CHECKER_REGISTRY }).spec;
+  return loadSystemFile(file, { checkers: CHECKERS }).spec;
 }
 
 test.each<[string, object, string[]]>([

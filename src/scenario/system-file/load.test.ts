@@ -1,10 +1,10 @@
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { CHECKERS } from '../../../checkers/registry.js';
 import type { System } from '../../banks/system/system.js';
 import type { GenerationContext, SingleRequestOperation } from '../../run/clients/operation.js';
 import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
-import { CHECKER_REGISTRY } from '../../run/open-system.js';
 import { parseScenario } from '../parse.js';
 import { ScenarioError } from '../scenario-error.js';
 import { loadSystemFile } from './load.js';
@@ -16,7 +16,7 @@ let files = 0;
 function load(text: string, extension = 'yaml'): System {
   const file = join(folder, `system-${++files}.${extension}`);
   writeFileSync(file, text);
-  return loadSystemFile(file, { checkers: CHECKER_REGISTRY });
+  return loadSystemFile(file, { checkers: CHECKERS });
 }
 
 function problemsOf(text: string, extension?: string): string[] {

@@ -1,9 +1,9 @@
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { CHECKERS } from '../../../checkers/registry.js';
 import type { System } from '../../banks/system/system.js';
 import type { GenerationContext, SingleRequestOperation } from '../../run/clients/operation.js';
-import { CHECKER_REGISTRY } from '../../run/open-system.js';
 import { loadSystemFile } from './load.js';
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), 'meanings-')));
@@ -13,7 +13,7 @@ let files = 0;
 function load(text: string): System {
   const file = join(folder, `system-${++files}.yaml`);
   writeFileSync(file, `name: mine\n${text}`);
-  return loadSystemFile(file, { checkers: CHECKER_REGISTRY });
+  return loadSystemFile(file, { checkers: CHECKERS });
 }
 
 function draw({ operations }: System, name: string, seed = 1): Record<string, unknown> {

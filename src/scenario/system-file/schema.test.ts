@@ -1,14 +1,14 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Ajv } from 'ajv';
+import { CHECKERS } from '../../../checkers/registry.js';
 import { UPDATE_GOLDEN } from '../../../test/support/golden.js';
 import { SYSTEMS } from '../../banks/registry.js';
-import { CHECKER_REGISTRY } from '../../run/open-system.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { systemEditorSchema } from './schema.js';
 
 const FILE = join(PACKAGE_ROOT, 'specs/system.schema.json');
-const schema = JSON.parse(JSON.stringify(systemEditorSchema({ checkers: CHECKER_REGISTRY, systems: SYSTEMS })));
+const schema = JSON.parse(JSON.stringify(systemEditorSchema({ checkers: CHECKERS, systems: SYSTEMS })));
 
 test('specs/system.schema.json is up to date (UPDATE_GOLDEN=1 rewrites it)', () => {
   if (UPDATE_GOLDEN) writeFileSync(FILE, `${JSON.stringify(schema, null, 2)}\n`);

@@ -1,3 +1,4 @@
+import '../../../src/features/index.js';
 import { spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 import { OBLIGATION_KINDS } from '../../../checkers/core/obligations/obligation.js';
+import { CHECKERS } from '../../../checkers/registry.js';
 import { SYSTEMS } from '../../../src/banks/registry.js';
 import { createFullProgram } from '../../../src/cli/program.js';
 import { FAULTS } from '../../../src/run/faults/registry.js';
-import { CHECKER_REGISTRY } from '../../../src/run/open-system.js';
 import { editorSchema } from '../../../src/scenario/schema/scenario.js';
 import { systemEditorSchema } from '../../../src/scenario/system-file/schema.js';
 import { DECLARATIONS, under } from './declarations.js';
@@ -40,7 +40,7 @@ function listFlags(command: Command): string[] {
 const TABLE = 'test/contracts/verdicts/declarations.ts';
 
 test('every key and flag declares its obligations, or that it is a plain setting', async () => {
-  const registries = { systems: SYSTEMS, faults: FAULTS, checkers: CHECKER_REGISTRY };
+  const registries = { systems: SYSTEMS, faults: FAULTS, checkers: CHECKERS };
   const existing = new Set([
     ...listKeys('scenario', editorSchema(registries)),
     ...listKeys('system', systemEditorSchema(registries)),

@@ -58,7 +58,7 @@ export function runVault(kind: VaultKind, seed: number): VaultOutcome {
 let parsed: Scenario | undefined;
 
 function vaultScenario(): Scenario {
-  const checkers = { none: { rules: ['none'] } };
+  const checkers = { none: { rules: { none: {} } } };
   return (parsed ??= parseScenario(SCENARIO, 'vault.yaml', { checkers, systems: { vault: VAULT } }));
 }
 

@@ -12,9 +12,9 @@ import type { CompleteRegistries } from '../../../src/scenario/registries.js';
 /** Small, fixed registries, so that tests do not change when a system, fault or checker is added. */
 export const TEST_REGISTRIES: CompleteRegistries = {
   checkers: {
-    order: { rules: ['fifo', 'causal'] },
+    order: { rules: { fifo: {}, causal: {} } },
     conservation: {
-      rules: ['total'],
+      rules: { total: {} },
       options: { type: 'object', additionalProperties: false, properties: { slack: { type: 'integer' } } },
     },
   },

@@ -1,6 +1,6 @@
 import { UsageError } from '../../../app/usage-error.js';
 import type { MaelstromFlags } from './test-flags.js';
-import { NEMESIS_NAMES, splitList } from './test-scenario.js';
+import { listNemesisNames, splitList } from './test-scenario.js';
 
 /** What an editor or a web page puts in place of a flag's hyphens, or in front of them. */
 const DAMAGED_PREFIX = /^[\p{Pd}\p{Z}\p{Cf}\u2212\s]+/u;
@@ -27,7 +27,7 @@ export function checkNodeArguments(args: readonly string[], known: readonly stri
     // Many nodes have a --verbose of their own, and the test is the same without ours.
     if (flag !== undefined && flag !== '--verbose')
       return `${passed}. If you meant the flag, write ${flag}, before any "--".`;
-    if (flags.nemesis === undefined || !splitList(arg).some((one) => NEMESIS_NAMES.includes(one))) return [];
+    if (flags.nemesis === undefined || !splitList(arg).some((one) => listNemesisNames().includes(one))) return [];
     return `${passed}. If you meant a fault, separate the faults of --nemesis with commas and no spaces.`;
   });
 }

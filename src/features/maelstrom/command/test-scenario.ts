@@ -9,7 +9,7 @@ import { CONSISTENCY_MODELS } from '../workloads/consistency-models.js';
 import { parseNodeFlags } from './node-flags.js';
 import type { MaelstromFlags } from './test-flags.js';
 
-export const NEMESIS_NAMES = ['kill', ...(FAULTS.nemesis!.schema as { enum: string[] }).enum].sort();
+export const listNemesisNames = (): string[] => ['kill', ...(FAULTS.nemesis!.schema as { enum: string[] }).enum].sort();
 
 /** How long Maelstrom waits before its final reads. */
 const RECOVERY = '10s';
@@ -89,7 +89,7 @@ function parseModels(text: string): string[] {
 function buildFaults({ nemesis = '', nemesisInterval }: MaelstromFlags, nodeCount: number): ScenarioFields[] {
   const interval = formatMs(1000 * parseNumber('--nemesis-interval', nemesisInterval, 0.001));
   const faults = splitList(nemesis).map((name) => {
-    if (!NEMESIS_NAMES.includes(name)) throw unknownValueError('nemesis', name, NEMESIS_NAMES);
+    if (!listNemesisNames().includes(name)) throw unknownValueError('nemesis', name, listNemesisNames());
     return name === 'kill' ? 'crash' : name;
   });
   // Maelstrom accepts partitions of a single node, which cut nothing.

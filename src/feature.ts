@@ -1,0 +1,40 @@
+import type { Checker } from '../checkers/core/checker.js';
+import { CHECKERS } from '../checkers/registry.js';
+import { SYSTEMS } from './banks/registry.js';
+import { COMMANDS, type CommandRow } from './cli/command-table.js';
+import type { Fault } from './run/faults/fault.js';
+import { FAULTS } from './run/faults/registry.js';
+
+/**
+ * The core imports no feature. It reads tables instead, each of which is defined beside the interface of its rows and starts
+ * with the core's own. A feature is a set of further rows, so it takes part in a run only through a name that it owns.
+ *
+ * The tables are complete only after `install`. Read them in a function, and not while a module loads.
+ */
+export interface Feature {
+  name: string;
+  commands?: readonly CommandRow[];
+  systems?: readonly (typeof SYSTEMS)[string][];
+  checkers?: readonly Checker[];
+  faults?: readonly Fault[];
+}
+
+type TableName = Exclude<keyof Feature, 'name'>;
+
+const CATALOG: { [Table in TableName]: Readonly<Record<string, NonNullable<Feature[Table]>[number]>> } = {
+  commands: COMMANDS,
+  systems: SYSTEMS,
+  checkers: CHECKERS,
+  faults: FAULTS,
+};
+
+/** Appends the features' rows to the tables. Nothing else changes a table. Throws if two rows have one name. */
+export function install(features: readonly Feature[]): void {
+  for (const feature of features)
+    for (const [tableName, table] of Object.entries(CATALOG))
+      for (const row of feature[tableName as TableName] ?? []) {
+        if (Object.hasOwn(table, row.name))
+          throw new Error(`the feature ${feature.name} adds ${row.name} to the ${tableName}, which already have it`);
+        Object.assign(table, { [row.name]: row });
+      }
+}

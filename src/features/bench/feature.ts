@@ -1,0 +1,19 @@
+import type { Feature } from '../../feature.js';
+
+export const benchFeature: Feature = {
+  name: 'bench',
+  commands: [
+    {
+      name: 'bench',
+      position: 120,
+      summary: 'measure throughput and latency under load',
+      load: async () => (await import('./command.js')).addBenchCommand,
+    },
+    {
+      name: 'reshard',
+      position: 130,
+      summary: 'plan which accounts to move between clusters',
+      load: async () => (await import('./reshard/command.js')).addReshardCommand,
+    },
+  ],
+};

@@ -1,0 +1,21 @@
+import type { Feature } from '../../feature.js';
+import { loseReply, loseRequest } from './faults/lose-reply.js';
+import { gracefulRestart, groupFailover, operatorAction, replace, upgrade, wipe } from './faults/operator.js';
+import { outsideCommand, proxyCut, proxyStall } from './faults/outside.js';
+
+export const clustersFeature: Feature = {
+  name: 'clusters',
+  faults: [
+    outsideCommand,
+    proxyCut,
+    proxyStall,
+    loseReply,
+    loseRequest,
+    operatorAction,
+    replace,
+    wipe,
+    upgrade,
+    gracefulRestart,
+    groupFailover,
+  ],
+};

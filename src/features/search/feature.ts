@@ -1,0 +1,19 @@
+import type { Feature } from '../../feature.js';
+
+export const searchFeature: Feature = {
+  name: 'search',
+  commands: [
+    {
+      name: 'explore',
+      position: 50,
+      summary: 'search for bugs with many seeds or generated scenarios',
+      load: async () => (await import('./commands/explore.js')).addExploreCommand,
+    },
+    {
+      name: 'replay',
+      position: 80,
+      summary: 'repeat a recorded run, and report the first difference',
+      load: async () => (await import('./commands/replay.js')).addReplayCommand,
+    },
+  ],
+};

@@ -1,0 +1,7 @@
+import type { Feature } from '../../feature.js';
+import { compare } from './compare/checker.js';
+
+export const servicesFeature: Feature = {
+  name: 'services',
+  checkers: [compare],
+};
