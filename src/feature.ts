@@ -1,6 +1,7 @@
 import type { Checker } from '../checkers/core/checker.js';
 import { CHECKERS } from '../checkers/registry.js';
 import { SYSTEMS } from './banks/registry.js';
+import { COMMAND_EXTENSIONS, type CommandExtension } from './cli/command-extension.js';
 import { COMMANDS, type CommandRow } from './cli/command-table.js';
 import type { Fault } from './run/faults/fault.js';
 import { FAULTS } from './run/faults/registry.js';
@@ -14,6 +15,7 @@ import { FAULTS } from './run/faults/registry.js';
 export interface Feature {
   name: string;
   commands?: readonly CommandRow[];
+  commandExtensions?: readonly CommandExtension[];
   systems?: readonly (typeof SYSTEMS)[string][];
   checkers?: readonly Checker[];
   faults?: readonly Fault[];
@@ -23,6 +25,7 @@ type TableName = Exclude<keyof Feature, 'name'>;
 
 const CATALOG: { [Table in TableName]: Readonly<Record<string, NonNullable<Feature[Table]>[number]>> } = {
   commands: COMMANDS,
+  commandExtensions: COMMAND_EXTENSIONS,
   systems: SYSTEMS,
   checkers: CHECKERS,
   faults: FAULTS,

@@ -1,5 +1,6 @@
 import type { AddCommand } from './command.js';
 
+/** A feature that only adds flags to a command supplies a `CommandExtension` instead (command-extension.ts). */
 export interface CommandRow {
   name: string;
   /** The help lists the commands in ascending order of this number. */

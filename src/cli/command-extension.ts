@@ -1,0 +1,33 @@
+import type { Command } from 'commander';
+import type { CliConsole } from './console.js';
+
+/** The flags that a feature adds to a command of the core or of an earlier feature, and what they do. */
+export interface CommandExtension<Flags = never> {
+  /** The command and the main flag, such as `run --input`. */
+  name: string;
+  command: string;
+  addFlags(command: Command): void;
+  /** Whether one of its flags was given. The first extension that applies runs in place of the command. */
+  applies(flags: Flags, args: readonly string[]): boolean;
+  /** Returns the exit code. It should import its code here, because every start of the command loads the row. */
+  run(args: readonly string[], flags: Flags, console: CliConsole): Promise<number>;
+}
+
+export const COMMAND_EXTENSIONS: Readonly<Record<string, CommandExtension>> = {};
+
+/** Adds the flags of the command's extensions, and sets its action. `usual` runs unless one of them applies. */
+export function setExtensibleAction<Flags>(
+  command: Command,
+  console: CliConsole,
+  finish: (code: number) => void,
+  usual: (args: readonly string[], flags: Flags, console: CliConsole) => number | Promise<number>,
+): void {
+  const extensions = Object.values(COMMAND_EXTENSIONS).filter((one) => one.command === command.name());
+  for (const extension of extensions) extension.addFlags(command);
+  command.action(async () => {
+    const args: string[] = command.processedArgs.flat().filter((arg) => arg !== undefined);
+    const flags = command.opts() as never;
+    const run = extensions.find((one) => one.applies(flags, args))?.run ?? usual;
+    finish(await run(args, flags, console));
+  });
+}
