@@ -5,6 +5,7 @@ import { COMMAND_EXTENSIONS, type CommandExtension } from './cli/command-extensi
 import { COMMANDS, type CommandRow } from './cli/command-table.js';
 import type { Fault } from './run/faults/fault.js';
 import { FAULTS } from './run/faults/registry.js';
+import { SECTIONS, type Section } from './scenario/section.js';
 
 /**
  * The core imports no feature. It reads tables instead, each of which is defined beside the interface of its rows and starts
@@ -19,6 +20,7 @@ export interface Feature {
   systems?: readonly (typeof SYSTEMS)[string][];
   checkers?: readonly Checker[];
   faults?: readonly Fault[];
+  sections?: readonly Section[];
 }
 
 type TableName = Exclude<keyof Feature, 'name'>;
@@ -29,6 +31,7 @@ const CATALOG: { [Table in TableName]: Readonly<Record<string, NonNullable<Featu
   systems: SYSTEMS,
   checkers: CHECKERS,
   faults: FAULTS,
+  sections: SECTIONS,
 };
 
 /** Appends the features' rows to the tables. Nothing else changes a table. Throws if two rows have one name. */

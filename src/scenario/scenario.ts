@@ -83,6 +83,8 @@ export interface Scenario {
   isMigrated?: true;
   /** Set for a kept failure: the rule that it violated, the number of nearby schedules, and the faults that hit nothing. */
   kept?: { rule: string; nearby: number; idle?: number[] } | undefined;
+  /** What the keys that features own resolve to, by key. Read it with `planOf`. */
+  plans?: Readonly<Record<string, unknown>>;
   /** The document as parsed, for the history's header. */
   source: unknown;
 }

@@ -47,6 +47,7 @@ const FIELD_ORIGINS = {
   hasConfigOverride: 'never',
   live: 'never',
   program: 'never',
+  plans: 'job',
 } as const satisfies Record<keyof Scenario, 'job' | 'label' | 'worker' | 'never'>;
 
 type DataField = {
