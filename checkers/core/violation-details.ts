@@ -1,4 +1,4 @@
-import type { TrialTest } from '../../src/features/services/model/trials.js';
+import type { TrialTest } from '../../src/history/trial-events.js';
 
 /** The structure of a violation, for reports that draw it. Its size is bounded, whatever the size of the history. */
 export type ViolationDetails = CycleDetails | OrderDetails | ComparisonDetails;

@@ -8,7 +8,7 @@ import { runCheckers } from '../../checkers/core/run-checkers.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
 import { readTraffic } from '../features/clusters/report/run-traffic.js';
 import { type CheckedProgram, checkProgramRun } from '../features/courses/program/check-program.js';
-import { comparedValuesOf } from '../features/logs/formats/warnings.js';
+import { comparedValuesOf } from '../features/courses/program/output-notes.js';
 import type { History } from '../history/history.js';
 import { operationMeaningOf } from '../history/meaning.js';
 import { traitsOf } from '../history/traits.js';

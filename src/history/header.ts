@@ -1,8 +1,8 @@
-import type { CompareSettings } from '../features/services/model/trials.js';
 import type { AtomicCommitSpec, ConsensusSpec } from './consensus-spec.js';
 import type { Meanings } from './meaning-spec.js';
 import type { PrintedDamage } from './printed-damage.js';
 import type { SnapshotSpec } from './snapshot-spec.js';
+import type { CompareSettings } from './trial-events.js';
 
 /** The format of a history without `groups`. */
 export const HISTORY_FORMAT = 1;

@@ -1,5 +1,4 @@
 import { sampleHistory } from '../../test/support/report/sample-history.js';
-import { clipWireText } from '../features/clusters/traffic/masking.js';
 import { addSecrets, resetSecrets } from '../support/redact.js';
 import { addSeenSecret, forgetSeenSecrets, takeSeenSecrets } from '../support/seen-secrets.js';
 import {
@@ -10,6 +9,7 @@ import {
   maskReportText,
   rememberHistorySecrets,
 } from './output-masking.js';
+import { clipWireText } from './secret-fields.js';
 
 afterEach(resetSecrets);
 

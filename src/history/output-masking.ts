@@ -6,6 +6,11 @@
  * The HTML page's script includes this module, and knows no values.
  */
 
+import { currentMasker, maskSecrets } from '../support/redact.js';
+import { hasSeenSecrets, isSeenSecret, maskSeenSecrets, SECRET_MASK } from '../support/seen-secrets.js';
+import type { History } from './history.js';
+import { parseExactJson, unwrapLargeIntegers } from './json/exact-json.js';
+import { readReference } from './references.js';
 import {
   DESCRIPTIVE_FIELD,
   isSecretField,
@@ -15,13 +20,8 @@ import {
   PASSWORD_FIELD,
   rememberSecret,
   splitFieldName,
-} from '../features/clusters/traffic/masking.js';
-import type { TrialEvent } from '../features/services/model/trials.js';
-import { currentMasker, maskSecrets } from '../support/redact.js';
-import { hasSeenSecrets, isSeenSecret, maskSeenSecrets, SECRET_MASK } from '../support/seen-secrets.js';
-import type { History } from './history.js';
-import { parseExactJson, unwrapLargeIntegers } from './json/exact-json.js';
-import { readReference } from './references.js';
+} from './secret-fields.js';
+import type { TrialEvent } from './trial-events.js';
 
 type Fields = Record<string, unknown>;
 

@@ -1,9 +1,9 @@
 import { gunzipSync } from 'node:zlib';
 import type { ComparisonDetails } from '../../checkers/core/violation-details.js';
 import { checkModelTrial } from '../../test/support/history/trial-histories.js';
-import type { TrafficExchange } from '../features/clusters/traffic/exchange.js';
-import type { CompareSettings } from '../features/services/model/trials.js';
 import { listComparisonSections, listUncompared, summarizeComparison } from '../features/services/report/comparison.js';
+import type { TrafficExchange } from '../history/exchange.js';
+import type { CompareSettings } from '../history/trial-events.js';
 import { describeEvent } from './describe-event.js';
 import { explainChecks } from './explanation/explain.js';
 import { renderHtmlReport } from './html/page.js';

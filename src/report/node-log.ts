@@ -1,5 +1,5 @@
-import { maskFields } from '../features/clusters/traffic/masking.js';
 import { maskReportText } from '../history/output-masking.js';
+import { maskFields } from '../history/secret-fields.js';
 import { truncateText } from '../support/format-text.js';
 import { maskPasswords, redactUrls } from '../support/redact.js';
 import { escapeTerminal } from './escape.js';

@@ -1,6 +1,6 @@
-import type { TrialEvent } from '../features/services/model/trials.js';
 import type { History } from '../history/history.js';
 import { maskData, maskDataText } from '../history/output-masking.js';
+import type { TrialEvent } from '../history/trial-events.js';
 
 /** The bodies of events with their secrets masked. The event `trial` has whole rows of the stores, which are left out. */
 

@@ -1,7 +1,7 @@
 import { endSentence } from '../../checkers/core/findings.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
-import { importWarningsOf, skippedWriteOf, whyVerdictIsRuledOut } from '../features/logs/formats/warnings.js';
 import type { History } from '../history/history.js';
+import { importWarningsOf, skippedWriteOf, whyVerdictIsRuledOut } from '../history/import-notes.js';
 
 /** Withdraws the verdicts that the importer of a history cannot support, and adds its warnings. */
 export function qualifyImportedChecks(history: History, checks: readonly Verdict[]): Verdict[] {

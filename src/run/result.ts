@@ -1,6 +1,6 @@
 import type { RunVerdict } from '../../checkers/core/obligations/conclude.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
-import type { CapturedTraffic } from '../features/clusters/traffic/exchange.js';
+import type { CapturedTraffic } from '../history/exchange.js';
 import type { History } from '../history/history.js';
 import type { NodeOutput } from '../hosts/sim/simulator.js';
 import type { Scenario } from '../scenario/scenario.js';

@@ -1,5 +1,5 @@
-import type { CapturedTraffic } from '../features/clusters/traffic/exchange.js';
 import type { NetworkTap } from '../features/simulators/network/tap.js';
+import type { CapturedTraffic } from '../history/exchange.js';
 import type { Header } from '../history/header.js';
 import type { ExternalNodes, JoinEvent } from '../hosts/process/join/external-nodes.js';
 import type { NodeOutput } from '../hosts/sim/simulator.js';

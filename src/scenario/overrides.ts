@@ -1,5 +1,5 @@
-import type { TrialTest } from '../features/services/model/trials.js';
 import { traitsOf } from '../history/traits.js';
+import type { TrialTest } from '../history/trial-events.js';
 import { type Transport, usesStdio } from '../hosts/node-api/transport.js';
 import { maskSecrets, redactUrls } from '../support/redact.js';
 import { isPeer, type Scenario } from './scenario.js';

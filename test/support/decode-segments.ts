@@ -1,6 +1,6 @@
 import { createConversation } from '../../src/features/clusters/traffic/conversation.js';
-import type { TrafficExchange } from '../../src/features/clusters/traffic/exchange.js';
-import { clipWireText } from '../../src/features/clusters/traffic/masking.js';
+import type { TrafficExchange } from '../../src/history/exchange.js';
+import { clipWireText } from '../../src/history/secret-fields.js';
 
 /**
  * Decodes one connection. A segment is `>` for the client or `<` for the server, and then its bytes as Latin-1. Segment N is

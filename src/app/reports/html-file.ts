@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readTraffic } from '../../features/clusters/report/run-traffic.js';
-import type { CapturedTraffic } from '../../features/clusters/traffic/exchange.js';
+import type { CapturedTraffic } from '../../history/exchange.js';
 import type { History } from '../../history/history.js';
 import {
   createOverviewEntry,

@@ -5,8 +5,8 @@ import { describeRepeatedLine } from '../../features/clusters/report/log-steps.j
 import { trafficOfRun } from '../../features/clusters/report/run-traffic.js';
 import { explainCertificateDate } from '../../features/clusters/supervision/certificate-date.js';
 import { findUntrustedSettings } from '../../features/clusters/supervision/foreign-config.js';
+import { comparedValuesOf } from '../../features/courses/program/output-notes.js';
 import { addUnmatchedPatterns } from '../../features/courses/program/unmatched-patterns.js';
-import { comparedValuesOf } from '../../features/logs/formats/warnings.js';
 import { formatFlow } from '../../features/search/shrink/yaml-writer.js';
 import { explainServerErrors } from '../../features/services/report/server-errors.js';
 import { traitsOf } from '../../history/traits.js';

@@ -13,6 +13,7 @@ import {
 } from '../../cli/flags/check-flags.js';
 import type { Certificate, LinearizationCertificate } from '../../history/certificate.js';
 import { digestCalls } from '../../history/digest-calls.js';
+import { skippedWriteOf } from '../../history/import-notes.js';
 import { CertificateFileError, parseCertificate } from '../../history/io/certificate-file.js';
 import { digestTransactions } from '../../history/transactions/digest.js';
 import { transactionsOf } from '../../history/transactions/from-history.js';
@@ -21,7 +22,6 @@ import { escapeTerminal } from '../../report/escape.js';
 import { decodeText } from '../../support/plain-text.js';
 import { pluralize } from '../../support/pluralize.js';
 import { LOG_FORMATS, readLog } from './formats/formats.js';
-import { skippedWriteOf } from './formats/warnings.js';
 import { importOptionsOf } from './import-options.js';
 import { VERIFICATION_TIMED_OUT } from './verify/exhaustive.js';
 import { findLinearizationFlaw } from './verify/linearization/verify.js';

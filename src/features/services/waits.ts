@@ -1,6 +1,5 @@
 import { parseDuration } from '../../hosts/node-api/duration.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import { isHurriedRun } from './model/trials.js';
 
 /**
  * Every wait of the service path, in ns. The patience is how long the service may take to recover. Simulated time is cheap, so
@@ -179,4 +178,15 @@ export function toDryRunPace(pace: TrialPace, isQuiet: boolean): TrialPace {
   const [between, last] = [DRY_RUN_WAITS.between, DRY_RUN_WAITS.last].map((text) => parseDuration(text)!);
   const wait = Math.min(pace.wait, last);
   return { ...pace, isDryRun: true, wait, slowWait: wait + between, idle: isQuiet ? pace.shortest : last };
+}
+
+/**
+ * Returns whether a scenario's trials are hurried: they use short waits, so a finding must be confirmed by a patient
+ * run.
+ */
+export function isHurriedRun(
+  { trials }: { trials?: { first?: string; fresh?: boolean } | undefined },
+  host: string,
+): boolean {
+  return host !== 'sim' && trials?.first === undefined && !trials?.fresh;
 }

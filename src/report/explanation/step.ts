@@ -1,4 +1,4 @@
-import type { TrafficProtocol } from '../../features/clusters/traffic/exchange.js';
+import type { TrafficProtocol } from '../../history/exchange.js';
 
 /** What one line of an explanation says, as plain text. */
 export interface LineText {

@@ -1,7 +1,7 @@
 import type { ViolationStep } from '../../../checkers/core/verdict.js';
 import { listExchangeDetails } from '../../features/clusters/report/exchange-text.js';
 import { placeExchange } from '../../features/clusters/report/traffic/traffic-story.js';
-import type { CapturedTraffic, TrafficExchange } from '../../features/clusters/traffic/exchange.js';
+import type { CapturedTraffic, TrafficExchange } from '../../history/exchange.js';
 import type { History } from '../../history/history.js';
 import { listServers } from '../../history/member-lists.js';
 import { nemesisLogOf } from '../../history/nemesis-log.js';

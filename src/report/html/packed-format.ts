@@ -1,4 +1,4 @@
-import type { TrafficExchange } from '../../features/clusters/traffic/exchange.js';
+import type { TrafficExchange } from '../../history/exchange.js';
 import type { Kind, Process } from '../../history/history.js';
 
 /**

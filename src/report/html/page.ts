@@ -1,13 +1,13 @@
 import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import { sortByOccurrence } from '../../../checkers/core/violation-order.js';
 import { packTraffic, TRAFFIC_SECTION } from '../../features/clusters/report/traffic-section.js';
-import type { CapturedTraffic } from '../../features/clusters/traffic/exchange.js';
 import {
   renderComparisonSection,
   renderServerErrorsSection,
 } from '../../features/services/report/comparison-section.js';
 import { explainServerErrors } from '../../features/services/report/server-errors.js';
 import { listDifferingColumns } from '../../features/services/report/trial-lines.js';
+import type { CapturedTraffic } from '../../history/exchange.js';
 import { createHappensBefore } from '../../history/happens-before.js';
 import type { History } from '../../history/history.js';
 import { listAllMembers } from '../../history/member-lists.js';

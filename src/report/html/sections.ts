@@ -1,6 +1,6 @@
 import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import type { Verdict, Violation } from '../../../checkers/core/verdict.js';
-import type { CapturedTraffic } from '../../features/clusters/traffic/exchange.js';
+import type { CapturedTraffic } from '../../history/exchange.js';
 import type { History } from '../../history/history.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 import { escapeXml } from '../escape.js';

@@ -1,9 +1,9 @@
 import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import type { Violation } from '../../../checkers/core/verdict.js';
-import { clipWireText } from '../../features/clusters/traffic/masking.js';
 import { formatComparison, formatWaiverChoices } from '../../features/services/report/comparison-lines.js';
 import { NODE_KINDS } from '../../history/event.js';
 import type { History } from '../../history/history.js';
+import { clipWireText } from '../../history/secret-fields.js';
 import { escapeTerminal } from '../escape.js';
 import { type ExplanationStep, isExplainedByTraffic } from '../explanation/step.js';
 import { stepsInTimeOrder } from '../violations.js';

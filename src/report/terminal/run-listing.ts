@@ -1,6 +1,6 @@
 import { formatExchange, nameMachine } from '../../features/clusters/report/exchange-text.js';
 import { findRoutineExchanges } from '../../features/clusters/report/traffic/routine.js';
-import type { CapturedTraffic } from '../../features/clusters/traffic/exchange.js';
+import type { CapturedTraffic } from '../../history/exchange.js';
 import type { History } from '../../history/history.js';
 import { displayWidth, padToWidth, truncateToWidth } from '../../support/display-width.js';
 import { pluralize } from '../../support/pluralize.js';

@@ -1,11 +1,11 @@
 import { memberTimeoutOf } from '../../features/clusters/adapter/api/members.js';
 import { isUnserved, pauseBeforeRepeat } from '../../features/clusters/supervision/first-answer.js';
 import type { Settling } from '../../features/clusters/supervision/settling/settling.js';
-import { clipWireText } from '../../features/clusters/traffic/masking.js';
 import { isUnavailableCode } from '../../history/error-codes.js';
 import { GIVEN_CLIENT, HTTP_STATUS, userOfArguments } from '../../history/event.js';
 import { canonicalJson } from '../../history/json/exact-json.js';
 import { listReferences, sourceOfReference } from '../../history/references.js';
+import { clipWireText } from '../../history/secret-fields.js';
 import { traitsOf } from '../../history/traits.js';
 import { keyedRandom } from '../../hosts/node-api/random.js';
 import type { Scenario } from '../../scenario/scenario.js';

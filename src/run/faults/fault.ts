@@ -1,8 +1,8 @@
 import type { MachineChange } from '../../features/clusters/adapter/api/members.js';
 import type { ReplyChoice } from '../../features/clusters/faults/reply-choice.js';
-import type { TrafficExchange } from '../../features/clusters/traffic/exchange.js';
 import type { NamedExchange } from '../../features/clusters/traffic/message-pattern.js';
 import { matchesExchange } from '../../features/clusters/traffic/protocols.js';
+import type { TrafficExchange } from '../../history/exchange.js';
 import type { FaultKind } from '../../history/fault-kinds.js';
 import type { SystemTraits } from '../../history/traits.js';
 import type { ClockSkew, DiskCall, DiskFaults } from '../../hosts/node-api/machine-faults.js';

@@ -2,10 +2,10 @@ import type { CustomChecker } from '../../../checkers/core/custom-checker.js';
 import type { AnyRules } from '../../../checkers/core/rules/types.js';
 import type { GivenList, RequestList, System } from '../../banks/system/system.js';
 import type { MembersSection } from '../../features/clusters/adapter/api/members.js';
-import type { CompareSettings } from '../../features/services/model/trials.js';
 import type { ErrorRow } from '../../history/error-table.js';
 import type { FaultModel, SystemSpec } from '../../history/header.js';
 import type { OutcomeWord, Rename } from '../../history/meaning-spec.js';
+import type { CompareSettings } from '../../history/trial-events.js';
 import type { Body } from '../../hosts/node-api/message.js';
 import type { ClientProgram, SessionMemory } from '../../run/clients/operation.js';
 

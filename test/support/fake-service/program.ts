@@ -1,4 +1,4 @@
-import type { StoredRow } from '../../../src/features/services/model/store-changes.js';
+import type { StoredRow } from '../../../src/history/trial-events.js';
 
 /**
  * The programs of a fake service: one member that keeps numbers in a key-value store. A program is a generator that yields each

@@ -8,7 +8,6 @@ import {
 } from '../../../src/features/clusters/supervision/first-answer.js';
 import { compare } from '../../../src/features/services/compare/checker.js';
 import { findComparisonFinding } from '../../../src/features/services/compare/findings/explain-finding.js';
-import type { CompareSettings } from '../../../src/features/services/model/trials.js';
 import type { ComparisonPreview } from '../../../src/features/services/perform/rounds/preview.js';
 import { runTrials } from '../../../src/features/services/perform/rounds/run-trials.js';
 import { shareMembers } from '../../../src/features/services/perform/sessions/shared-members.js';
@@ -24,6 +23,7 @@ import type { EventLine } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
 import { historyFromEvents } from '../../../src/history/io/hand-written.js';
 import { parseHistory } from '../../../src/history/io/read.js';
+import type { CompareSettings } from '../../../src/history/trial-events.js';
 import { createEventQueue } from '../../../src/hosts/sim/event-queue.js';
 import type { ClientSession, OperationCompletion } from '../../../src/run/clients/session.js';
 import { createScenarioDriver } from '../../../src/run/drivers/scenario-driver.js';

@@ -1,12 +1,12 @@
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { TrafficExchange } from '../../../src/features/clusters/traffic/exchange.js';
 import { createPilotScenario } from '../../../src/features/search/generate/setups.js';
 import type { OperationScript } from '../../../src/features/services/observe/operation-scripts.js';
 import type { TracedRequest } from '../../../src/features/services/observe/request-effects.js';
 import type { ScriptInputs } from '../../../src/features/services/observe/script-inputs.js';
 import type { ServiceModel } from '../../../src/features/services/observe/service-model.js';
+import type { TrafficExchange } from '../../../src/history/exchange.js';
 import { parseDuration } from '../../../src/hosts/node-api/duration.js';
 import { openSystemFile } from '../../../src/run/open-system.js';
 import { getOrCreate } from '../../../src/support/collections.js';

@@ -1,6 +1,6 @@
 import type { UnmovedCounters } from '../../../src/features/clusters/adapter/api/adapter-protocol.js';
-import type { StoreChange, StoredRow } from '../../../src/features/services/model/store-changes.js';
 import { diffStoredRows } from '../../../src/features/services/stores/store.js';
+import type { StoreChange, StoredRow } from '../../../src/history/trial-events.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import type { StoreCommand } from './program.js';
 

@@ -1,4 +1,4 @@
-import type { StoredRow } from '../../../src/features/services/model/store-changes.js';
+import type { StoredRow } from '../../../src/history/trial-events.js';
 import { integerIn } from '../../../src/hosts/node-api/random.js';
 import { add, type FakeMember, type FakeTask, get, type StoreCommand } from './program.js';
 import { ALPHABETS, AMOUNT_FORMS, generateText, generateUuid, parseAmount, type Random, type Style } from './style.js';

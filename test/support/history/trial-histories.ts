@@ -1,10 +1,9 @@
 import { concludeRun } from '../../../checkers/core/obligations/conclude.js';
 import { runChecker } from '../../../checkers/core/run-checker.js';
 import { compare } from '../../../src/features/services/compare/checker.js';
-import type { StoreChange } from '../../../src/features/services/model/store-changes.js';
-import type { CompareSettings, TrialEvent, TrialRequest } from '../../../src/features/services/model/trials.js';
 import type { EventLine } from '../../../src/history/event.js';
 import { historyFromEvents } from '../../../src/history/io/hand-written.js';
+import type { CompareSettings, StoreChange, TrialEvent, TrialRequest } from '../../../src/history/trial-events.js';
 
 /** What a model of a service has done in one trial. By default each request is acknowledged. */
 export interface ModelOutcome {

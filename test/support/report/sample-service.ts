@@ -1,7 +1,7 @@
 import type { Violation } from '../../../checkers/core/verdict.js';
-import type { TrafficExchange } from '../../../src/features/clusters/traffic/exchange.js';
 import { recoverRequestFields } from '../../../src/features/clusters/traffic/traffic-file.js';
 import { ADAPTER_NAME, type EventLine } from '../../../src/history/event.js';
+import type { TrafficExchange } from '../../../src/history/exchange.js';
 import { explainChecks } from '../../../src/report/explanation/explain.js';
 import { renderHtmlReport } from '../../../src/report/html/page.js';
 import { SAMPLE_HEADER, sampleHistory } from './sample-history.js';

@@ -1,7 +1,7 @@
+import type { TrafficExchange } from '../../../history/exchange.js';
 import type { MessageOutcome } from '../../../run/relay/message-outcome.js';
 import { truncateText } from '../../../support/format-text.js';
 import { createConversation, type WireMessage } from '../traffic/conversation.js';
-import type { TrafficExchange } from '../traffic/exchange.js';
 
 /**
  * Receives a decoded message when it is sent, and again when it has arrived. Returns what faults do to one that is being sent.

@@ -1,13 +1,13 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ADAPTER_NAME } from '../../../history/event.js';
+import type { CapturedTraffic } from '../../../history/exchange.js';
 import type { History } from '../../../history/history.js';
 import { maskDocument, rememberHistorySecrets } from '../../../history/output-masking.js';
 import { isWirePattern, listFaultPatterns, type MessagePattern } from '../../../run/faults/fault.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { withErrorPath } from '../../../support/error-path.js';
 import { hasSimulatedNetwork } from '../../simulators/native/native-nodes.js';
-import type { CapturedTraffic } from '../traffic/exchange.js';
 import { serializeTraffic, TRAFFIC_FILE } from '../traffic/traffic-file.js';
 import { createTrafficCapture, type TrafficCapture } from './traffic-capture.js';
 

@@ -1,8 +1,8 @@
+import type { CapturedTraffic, TrafficExchange } from '../../../history/exchange.js';
+import { clipWireText, rememberSecret } from '../../../history/secret-fields.js';
 import type { NetworkTap, TappedPacket } from '../../simulators/network/tap.js';
 import { type Conversation, createConversation } from '../traffic/conversation.js';
 import { formatByteCount } from '../traffic/decoder.js';
-import type { CapturedTraffic, TrafficExchange } from '../traffic/exchange.js';
-import { clipWireText, rememberSecret } from '../traffic/masking.js';
 import { createPacketStore } from './packet-store.js';
 
 export interface TrafficCapture {

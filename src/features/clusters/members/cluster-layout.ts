@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { isSecretField } from '../../../history/secret-fields.js';
 import { quoteForSh } from '../../../support/quote-for-sh.js';
 import { addSecrets, addSecretVariables } from '../../../support/redact.js';
 import { listFixedPorts, requestLoopbackPorts } from '../adapter/api/member-ports.js';
@@ -13,7 +14,6 @@ import {
   nameGroupMembers,
   withShards,
 } from '../adapter/api/members.js';
-import { isSecretField } from '../traffic/masking.js';
 import { relocateInitFile } from './init-scripts.js';
 
 /** Which members a cluster has and what they run, both in real time and in the simulator. */

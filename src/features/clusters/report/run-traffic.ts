@@ -1,10 +1,10 @@
 import { lstatSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import type { CapturedTraffic } from '../../../history/exchange.js';
 import type { History } from '../../../history/history.js';
 import { traitsOf } from '../../../history/traits.js';
 import type { RunResult } from '../../../run/result.js';
 import { CAPTURE_LIMITS } from '../capture/traffic-capture.js';
-import type { CapturedTraffic } from '../traffic/exchange.js';
 import { parseTraffic, TRAFFIC_FILE } from '../traffic/traffic-file.js';
 
 /** Finds the traffic that a run left beside its history. Returns undefined if there is none that can be read. */

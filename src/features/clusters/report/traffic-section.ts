@@ -1,5 +1,5 @@
+import type { CapturedTraffic, TrafficExchange } from '../../../history/exchange.js';
 import type { PackedTraffic } from '../../../report/html/packed-format.js';
-import type { CapturedTraffic, TrafficExchange } from '../traffic/exchange.js';
 import { serverKindOf } from '../traffic/protocols.js';
 import { findRoutineExchanges } from './traffic/routine.js';
 import { foldColumnLists, readWholeReply, readWholeRequest } from './traffic/wire-text.js';

@@ -1,10 +1,10 @@
 import { errorFieldsOf } from '../../../history/error-table.js';
 import { GIVEN_CLIENT } from '../../../history/event.js';
 import { listReferences, sourceOfReference } from '../../../history/references.js';
+import { isSecretField } from '../../../history/secret-fields.js';
 import { listStepOperations } from '../../../run/expectations.js';
 import { listTrialRequests, type Scenario } from '../../../scenario/scenario.js';
 import { headerOfReference, type RequestConventions } from '../adapter/api/requests.js';
-import { isSecretField } from '../traffic/masking.js';
 
 export function findRequestConventions(scenario: Scenario): RequestConventions {
   const references = listReferencesWithOperations(scenario);

@@ -1,4 +1,4 @@
-import type { TrafficProtocol } from './exchange.js';
+import type { TrafficProtocol } from '../../../history/exchange.js';
 
 /** A parser that yields when it has used up its input. It cannot see how the stream was cut into segments. */
 export type Parsing<Result = void> = Generator<void, Result, void>;

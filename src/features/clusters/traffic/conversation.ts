@@ -1,3 +1,4 @@
+import type { TrafficExchange, TrafficProtocol } from '../../../history/exchange.js';
 import { createByteStream, type Parsing, UndecodableError } from './byte-stream.js';
 import {
   type ConnectionSide,
@@ -9,7 +10,6 @@ import {
   rememberLatest,
   type TextClipper,
 } from './decoder.js';
-import type { TrafficExchange, TrafficProtocol } from './exchange.js';
 import type { NatsWireMessage } from './nats/message.js';
 import { RECOGNIZED_BYTES, recognizeProtocol, serverKindOf } from './protocols.js';
 import type { RedisWireCall } from './redis/call.js';

@@ -1,6 +1,6 @@
 import { decodeSegments } from '../../../../test/support/decode-segments.js';
+import type { TrafficProtocol } from '../../../history/exchange.js';
 import { createLiveDecoders } from '../capture/live-decoding.js';
-import type { TrafficProtocol } from './exchange.js';
 import { generalizeIds } from './message-pattern.js';
 import { matchesExchange } from './protocols.js';
 

@@ -1,6 +1,6 @@
 /** The texts with which `message:` names the decoded requests of members. */
 
-import type { TrafficExchange } from './exchange.js';
+import type { TrafficExchange } from '../../../history/exchange.js';
 
 export type NamedExchange = Pick<TrafficExchange, 'protocol' | 'request' | 'message' | 'label' | 'topic'>;
 

@@ -1,5 +1,5 @@
+import type { TrafficProtocol } from '../../../history/exchange.js';
 import type { ProtocolDecoder, RequestFields } from './decoder.js';
-import type { TrafficProtocol } from './exchange.js';
 import type { NamedExchange } from './message-pattern.js';
 
 /** All that Touchstone knows about a protocol. Other code asks for these facts, and never for the name of a decoded protocol. */

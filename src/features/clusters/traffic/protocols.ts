@@ -1,6 +1,6 @@
 /** The registry of protocols, for decoding, faults, steps, reports and packet captures alike. */
 
-import type { TrafficExchange } from './exchange.js';
+import type { TrafficExchange } from '../../../history/exchange.js';
 import { HTTP_PROTOCOL } from './http/protocol.js';
 import { matchesCommand, type NamedExchange } from './message-pattern.js';
 import { MYSQL_PROTOCOL } from './mysql/protocol.js';

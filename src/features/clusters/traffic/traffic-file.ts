@@ -1,7 +1,7 @@
 /** The traffic of a run as JSON Lines: a line with the version and `omitted`, and then one for each exchange. */
 
+import type { CapturedTraffic, TrafficExchange } from '../../../history/exchange.js';
 import type { RequestFields } from './decoder.js';
-import type { CapturedTraffic, TrafficExchange } from './exchange.js';
 import { protocolNamed } from './protocols.js';
 
 export const TRAFFIC_FILE = 'traffic.jsonl';

@@ -1,8 +1,9 @@
 import type { CliConsole } from '../../../cli/console.js';
 import type { History } from '../../../history/history.js';
+import { whyVerdictIsRuledOut } from '../../../history/import-notes.js';
 import { escapeTerminal } from '../../../report/escape.js';
 import type { Report } from '../../../report/report.js';
-import { draftPatternsOf, whyVerdictIsRuledOut } from '../../logs/formats/warnings.js';
+import { draftPatternsOf } from '../program/output-notes.js';
 
 const EXAMPLE = [
   'If their values are right, describe such lines in a file and pass it with --patterns. For example:',

@@ -8,10 +8,10 @@ import { earlyStopReason } from '../../../run/expectations.js';
 import { qualifyImportedChecks } from '../../../run/imported-checks.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { truncateText } from '../../../support/format-text.js';
-import { comparedValuesOf, setComparedValues } from '../../logs/formats/warnings.js';
 import { AssignmentInputError, OutputPatternError } from '../course/assignment.js';
 import { PROGRAM_OUTPUT_FILE } from './hosts/program-io.js';
 import { convertOutput } from './output-history.js';
+import { comparedValuesOf, setComparedValues } from './output-notes.js';
 
 const QUOTED_LINES = 8;
 const QUOTED_WIDTH = 100;

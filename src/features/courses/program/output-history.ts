@@ -1,20 +1,16 @@
 import type { System } from '../../../banks/system/system.js';
 import type { History } from '../../../history/history.js';
+import { setImportWarnings, setRuledOutVerdicts } from '../../../history/import-notes.js';
 import { HistoryError } from '../../../history/io/errors.js';
 import { parseHistory } from '../../../history/io/read.js';
 import { stripLogPrefixes } from '../../../support/plain-text.js';
-import {
-  setComparedValues,
-  setDraftPatterns,
-  setImportWarnings,
-  setRuledOutVerdicts,
-} from '../../logs/formats/warnings.js';
 import {
   type AssignmentFile,
   AssignmentInputError,
   type InputSettings,
   OutputPatternError,
 } from '../course/assignment.js';
+import { setComparedValues, setDraftPatterns } from './output-notes.js';
 
 /** The texts are kept for the trial of a draft, because standard input can be read only once. */
 export interface LoadedOutput {

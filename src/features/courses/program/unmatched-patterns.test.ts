@@ -1,5 +1,5 @@
 import { formatUnmatchedRequest } from '../../../../checkers/analysis/futile-faults.js';
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
+import type { TrafficExchange } from '../../../history/exchange.js';
 import { parsePostgresql } from '../../clusters/traffic/postgresql/dialect.js';
 import { describeUnmatchedPattern, mergePatternRemarks } from './unmatched-patterns.js';
 

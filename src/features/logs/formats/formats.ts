@@ -1,5 +1,6 @@
 import { extname } from 'node:path';
 import type { History } from '../../../history/history.js';
+import { addImportWarning } from '../../../history/import-notes.js';
 import { HistoryError } from '../../../history/io/errors.js';
 import { parseHistory, readHistoryFile } from '../../../history/io/read.js';
 import { objectLogOf } from '../../../history/object-log.js';
@@ -16,7 +17,6 @@ import { readPlume } from './plume.js';
 import { isPipe, type LogSource, openLogSource, readLogHead, toHistoryError } from './source.js';
 import { findOneLog } from './store.js';
 import { rejectTruncatedNumber } from './truncated-number.js';
-import { addImportWarning } from './warnings.js';
 
 /** A log format that `check` can read. */
 interface LogFormat {

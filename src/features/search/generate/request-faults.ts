@@ -1,8 +1,8 @@
 /** Faults that aim at one kind of request that the pilot has seen between simulated members. */
 
 import { ADAPTER_NAME } from '../../../history/event.js';
+import type { TrafficExchange } from '../../../history/exchange.js';
 import { groupByKey } from '../../../support/collections.js';
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
 import { isBlockingRead } from '../../clusters/traffic/protocols.js';
 import { toDuration } from './draws.js';
 import { drawTimes, wholeStorm } from './fault-entries.js';

@@ -3,7 +3,7 @@ import {
   type ModelOutcome,
   type ModelTrial,
 } from '../../../../test/support/history/trial-histories.js';
-import type { StoreChange, StoredRow } from '../model/store-changes.js';
+import type { StoreChange, StoredRow } from '../../../history/trial-events.js';
 import { STEP_NOT_REACHED } from '../model/trials.js';
 
 const insert = (name: string, ...added: StoredRow[]): StoreChange => ({ name, kind: 'table', added, removed: [] });

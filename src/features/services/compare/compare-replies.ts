@@ -1,4 +1,4 @@
-import type { TrialEvent, TrialRequest } from '../model/trials.js';
+import type { TrialEvent, TrialRequest } from '../../../history/trial-events.js';
 import { isSecondSuccessHarmful } from './judgments/two-successes.js';
 import { isAcknowledged, type SerialRuns } from './serial-runs.js';
 

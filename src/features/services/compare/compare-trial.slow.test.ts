@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import * as fc from 'fast-check';
 import { checkModelTrial } from '../../../../test/support/history/trial-histories.js';
-import type { StoreChange, StoredRow } from '../model/store-changes.js';
+import type { StoreChange, StoredRow } from '../../../history/trial-events.js';
 
 /**
  * A request is a short program over two counters and a log. The twin compares plain states, and tries every order of every subset.

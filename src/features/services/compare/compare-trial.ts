@@ -1,5 +1,5 @@
+import type { TrialEvent, TrialRequest } from '../../../history/trial-events.js';
 import { groupByKey } from '../../../support/collections.js';
-import type { TrialEvent, TrialRequest } from '../model/trials.js';
 import { classifyServerError, findReplyAnomaly, type MatchedRun } from './compare-replies.js';
 import { isExpiringKey, isResidue } from './judgments/residue.js';
 import { LINK_TABLE } from './noise/id-links.js';

@@ -2,16 +2,9 @@ import { findExceededLimit, findGivenFailure } from '../../../../checkers/analys
 import { type MergedObligations, mergeObligations } from '../../../../checkers/core/obligations/merge.js';
 import { type Obligation, obligate } from '../../../../checkers/core/obligations/obligation.js';
 import type { History } from '../../../history/history.js';
+import type { TrialEvent, TrialRequest } from '../../../history/trial-events.js';
 import { groupByKey } from '../../../support/collections.js';
-import {
-  findWaiver,
-  hasOverlap,
-  nameTrialSubject,
-  operationOfRequest,
-  type TrialEvent,
-  type TrialRequest,
-  type WrittenRequest,
-} from '../model/trials.js';
+import { findWaiver, hasOverlap, nameTrialSubject, operationOfRequest, type WrittenRequest } from '../model/trials.js';
 import { RUNS_TO_CONTEST } from './noise/bookkeeping.js';
 import { isUpdateRequest } from './serial-runs.js';
 import { describeTrialReply, formatWaiver, listEarlyOnlyUpdates, trialResultsOf } from './trial-results.js';

@@ -1,15 +1,8 @@
 import type { Header } from '../../../history/header.js';
+import type { CompareSettings, KnownNoise, TrialEvent, TrialRequest } from '../../../history/trial-events.js';
 import { isUpdate } from '../../../history/updates.js';
 import { getOrCreate } from '../../../support/collections.js';
-import {
-  type CompareSettings,
-  type KnownNoise,
-  matchesIgnored,
-  operationOfRequest,
-  type TrialEvent,
-  type TrialRequest,
-  type WrittenRequest,
-} from '../model/trials.js';
+import { matchesIgnored, operationOfRequest, type WrittenRequest } from '../model/trials.js';
 import { listCompensations, listNeedlessCompensations } from './judgments/compensations.js';
 import { listStartRows, omitHarmlessRows } from './judgments/differences.js';
 import { listUnclaimedTables } from './judgments/lost-claims.js';

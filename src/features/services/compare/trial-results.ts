@@ -2,18 +2,13 @@ import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import { oncePerHistory } from '../../../../checkers/analysis/once-per-history.js';
 import type { History } from '../../../history/history.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
+import { clipWireText } from '../../../history/secret-fields.js';
+import type { TrialEvent, TrialRequest, TrialsEvent } from '../../../history/trial-events.js';
 import { groupByKey } from '../../../support/collections.js';
 import { joinWithAnd } from '../../../support/format-text.js';
 import { isCertainlyValid } from '../../../support/schema-fast-path.js';
-import { clipWireText } from '../../clusters/traffic/masking.js';
-import {
-  isHurriedRun,
-  nameTrialSubject,
-  STEP_NOT_REACHED,
-  type TrialEvent,
-  type TrialRequest,
-  type TrialsEvent,
-} from '../model/trials.js';
+import { nameTrialSubject, STEP_NOT_REACHED } from '../model/trials.js';
+import { isHurriedRun } from '../waits.js';
 import {
   type Anomaly,
   findAnomaly,

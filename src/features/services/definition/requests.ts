@@ -2,6 +2,7 @@ import type { System } from '../../../banks/system/system.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import type { Rename } from '../../../history/meaning-spec.js';
 import { listReferences, readReference, sourceOfReference } from '../../../history/references.js';
+import { isSecretField } from '../../../history/secret-fields.js';
 import { parseDuration } from '../../../hosts/node-api/duration.js';
 import { resolveDuration } from '../../../scenario/resolve/durations.js';
 import { listGivenRequests } from '../../../scenario/resolve/references.js';
@@ -22,7 +23,6 @@ import {
   TYPE_ARGUMENT,
   USER_PLACEHOLDER,
 } from '../../clusters/adapter/api/requests.js';
-import { isSecretField } from '../../clusters/traffic/masking.js';
 import { REQUEST_PROPERTIES } from './request-schema.js';
 import {
   correctHttpLine,

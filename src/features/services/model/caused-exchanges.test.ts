@@ -1,4 +1,4 @@
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
+import type { TrafficExchange } from '../../../history/exchange.js';
 import { findCausedExchanges } from './caused-exchanges.js';
 
 function poll(ms: number, reply?: string): TrafficExchange {

@@ -1,5 +1,5 @@
+import type { TrafficExchange } from '../../../history/exchange.js';
 import { getOrCreate, groupByKey } from '../../../support/collections.js';
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
 import { isBlockingRead, serverKindOf } from '../../clusters/traffic/protocols.js';
 
 /**

@@ -1,5 +1,5 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
+import type { TrafficExchange } from '../../../history/exchange.js';
 import { wereSentInTurn } from './conflicts.js';
 
 const POST = { protocol: 'http', connection: 1, from: ADAPTER_NAME, to: 'n1', request: 'POST /pay', outcome: 'ok' };

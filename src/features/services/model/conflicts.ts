@@ -1,5 +1,5 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
+import type { TrafficExchange } from '../../../history/exchange.js';
 import { generalizeIds } from '../../clusters/traffic/message-pattern.js';
 import { serverKindOf } from '../../clusters/traffic/protocols.js';
 import { mayWrite } from './wire-steps.js';

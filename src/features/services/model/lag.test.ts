@@ -1,4 +1,4 @@
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
+import type { TrafficExchange } from '../../../history/exchange.js';
 import { estimateLagMs } from './lag.js';
 import type { WireStep } from './wire-steps.js';
 

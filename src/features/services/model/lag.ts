@@ -1,5 +1,5 @@
+import type { TrafficExchange } from '../../../history/exchange.js';
 import { groupByKey } from '../../../support/collections.js';
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
 import { serverKindOf } from '../../clusters/traffic/protocols.js';
 import type { TracedTraffic } from './caused-exchanges.js';
 import { groupByRequest, mayWrite, type WireStep, type WireTrace } from './wire-steps.js';

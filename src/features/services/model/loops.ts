@@ -1,5 +1,5 @@
+import type { TrafficExchange } from '../../../history/exchange.js';
 import { groupByKey } from '../../../support/collections.js';
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
 import { withoutCounters } from './caused-exchanges.js';
 
 /**

@@ -1,5 +1,5 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
+import type { TrafficExchange } from '../../../history/exchange.js';
 import { listBeforeRequests, omitRoutine } from './routine.js';
 
 const send = (from: string, request: string, start: number, more: Partial<TrafficExchange> = {}): TrafficExchange => ({

@@ -1,5 +1,5 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
+import type { TrafficExchange } from '../../../history/exchange.js';
 import { isBlockingRead, isStoreProtocol, serverKindOf } from '../../clusters/traffic/protocols.js';
 
 /**

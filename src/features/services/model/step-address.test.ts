@@ -1,5 +1,5 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
+import type { TrafficExchange } from '../../../history/exchange.js';
 import type { CausedExchange } from './caused-exchanges.js';
 import { createRealTimeTrigger } from './step-address.js';
 import { createRealTimeFaultEntry, type StepFault } from './step-faults.js';

@@ -1,7 +1,7 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
+import type { TrafficExchange } from '../../../history/exchange.js';
 import { formatScenarioDuration } from '../../../hosts/node-api/duration.js';
 import { ALL_CLIENTS } from '../../clusters/faults/lose-reply.js';
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
 import { matchesExchange } from '../../clusters/traffic/protocols.js';
 import { serviceWaitsOf } from '../waits.js';
 import type { CausedExchange, TracedTraffic } from './caused-exchanges.js';

@@ -1,5 +1,5 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
+import type { TrafficExchange } from '../../../history/exchange.js';
 import { outlineExchange, type TracedTraffic } from './caused-exchanges.js';
 import type { WireTrace } from './wire-steps.js';
 

@@ -1,6 +1,6 @@
+import type { CapturedTraffic, TrafficExchange } from '../../../history/exchange.js';
 import type { History } from '../../../history/history.js';
 import type { NodeOutput } from '../../../hosts/sim/simulator.js';
-import type { CapturedTraffic, TrafficExchange } from '../../clusters/traffic/exchange.js';
 
 /**
  * The recording of a script (a list of requests and waits) that ran without faults. If the members are shared, they

@@ -1,9 +1,9 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
+import type { TrafficExchange } from '../../../history/exchange.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { getOrCreate, groupByKey } from '../../../support/collections.js';
 import { nameMembersByGroup } from '../../clusters/adapter/api/members.js';
 import { ALL_CLIENTS } from '../../clusters/faults/lose-reply.js';
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
 import { serverKindOf } from '../../clusters/traffic/protocols.js';
 import { type CausedExchange, findCausedExchanges, type TracedTraffic } from './caused-exchanges.js';
 import { findMiddleIterations } from './loops.js';

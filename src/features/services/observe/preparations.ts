@@ -2,9 +2,9 @@ import { operationsReadBy } from '../../../../checkers/analysis/operation-fields
 import { findErrorRow } from '../../../history/error-table.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import { sourceOfReference } from '../../../history/references.js';
+import { clipWireText } from '../../../history/secret-fields.js';
 import type { NodeOutput } from '../../../hosts/sim/simulator.js';
 import { groupByKey } from '../../../support/collections.js';
-import { clipWireText } from '../../clusters/traffic/masking.js';
 import { flattenReply } from '../compare/state/rows.js';
 import { isAdapterRequest } from '../model/conflicts.js';
 import type { WireStep } from '../model/wire-steps.js';

@@ -1,4 +1,4 @@
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
+import type { TrafficExchange } from '../../../history/exchange.js';
 import { flattenReply, listColumnValues } from '../compare/state/rows.js';
 import { areInConflict } from '../model/conflicts.js';
 import { hasWritten, mayWrite } from '../model/wire-steps.js';

@@ -4,9 +4,9 @@ import { clientOperationsOf } from '../../../../checkers/analysis/operations.js'
 import type { Checker } from '../../../../checkers/core/checker.js';
 import { quoteDeadEnds } from '../../../../checkers/core/member-output.js';
 import { examinesRefusals } from '../../../../checkers/core/obligations/checked-refusals.js';
+import type { TrafficExchange } from '../../../history/exchange.js';
 import type { History } from '../../../history/history.js';
 import { readExitStatus } from '../../../history/recorded-why.js';
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
 import { listConnections } from '../../search/generate/member-pilot.js';
 import { workloadStartTime } from '../../search/shrink/timeline.js';
 import { listBeforeRequests } from '../model/routine.js';

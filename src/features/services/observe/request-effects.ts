@@ -3,9 +3,9 @@ import { operationEffectsOf, TOOK_EFFECT } from '../../../../checkers/analysis/o
 import { clientOperationsOf, ENDED_OK } from '../../../../checkers/analysis/operations.js';
 import { statusOfReply } from '../../../history/error-table.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
+import type { TrafficExchange } from '../../../history/exchange.js';
 import type { History } from '../../../history/history.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
 import { serverKindOf } from '../../clusters/traffic/protocols.js';
 import type { RequestEnding } from '../model/operation-row.js';
 

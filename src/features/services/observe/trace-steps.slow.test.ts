@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
+import type { TrafficExchange } from '../../../history/exchange.js';
 import { parseDuration } from '../../../hosts/node-api/duration.js';
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
 import { parsePostgresql } from '../../clusters/traffic/postgresql/dialect.js';
 import { matchesExchange } from '../../clusters/traffic/protocols.js';
 import { findWireSteps, type WireStep } from '../model/wire-steps.js';

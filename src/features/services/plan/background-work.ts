@@ -1,6 +1,6 @@
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
+import type { TrafficExchange } from '../../../history/exchange.js';
+import type { LostClaim } from '../../../history/trial-events.js';
 import { areInConflict, withoutResourceIds } from '../model/conflicts.js';
-import type { LostClaim } from '../model/trials.js';
 import { hasWritten, mayWrite, type WireStep } from '../model/wire-steps.js';
 
 /**

@@ -1,11 +1,11 @@
 import type { ComparedRun, ComparisonDetails } from '../../../../checkers/core/violation-details.js';
+import type { CapturedTraffic } from '../../../history/exchange.js';
 import type { History } from '../../../history/history.js';
 import { escapeTerminal, escapeXml } from '../../../report/escape.js';
 import { labelEvent } from '../../../report/explanation/event-label.js';
 import { formatExchange } from '../../clusters/report/exchange-text.js';
 import type { ExchangeLine } from '../../clusters/report/traffic/exchange-lines.js';
 import { groupTraffic } from '../../clusters/report/traffic/traffic-story.js';
-import type { CapturedTraffic } from '../../clusters/traffic/exchange.js';
 import { listRunDifferences, listWaiverChoices } from '../compare/findings/explain-finding.js';
 import type { ServerError } from './server-errors.js';
 import { describeComparedRun, listTrialFaultRows } from './trial-lines.js';

@@ -1,6 +1,7 @@
 import type { Verdict } from '../../../../checkers/core/verdict.js';
 import { checkModelTrial, type ModelOutcome } from '../../../../test/support/history/trial-histories.js';
 import { sampleReport } from '../../../../test/support/report/sample-report.js';
+import type { CapturedTraffic } from '../../../history/exchange.js';
 import type { History } from '../../../history/history.js';
 import { explainChecks } from '../../../report/explanation/explain.js';
 import { createOverviewEntry } from '../../../report/html/overview-entry.js';
@@ -9,7 +10,6 @@ import { renderOverviewPage } from '../../../report/html/overview-page.js';
 import { renderHtmlReport } from '../../../report/html/page.js';
 import type { NodeLog } from '../../../report/node-log.js';
 import { renderTerminalReport } from '../../../report/terminal/terminal-report.js';
-import type { CapturedTraffic } from '../../clusters/traffic/exchange.js';
 import { listComparisonSections, summarizeComparison } from './comparison.js';
 import { explainServerErrors } from './server-errors.js';
 

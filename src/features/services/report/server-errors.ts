@@ -1,8 +1,10 @@
 import { stripVTControlCharacters } from 'node:util';
 import { hasServerErrorNote, SERVER_ERROR_NOTE, type Verdict } from '../../../../checkers/core/verdict.js';
 import type { ComparedRun } from '../../../../checkers/core/violation-details.js';
+import type { CapturedTraffic } from '../../../history/exchange.js';
 import type { History } from '../../../history/history.js';
 import { maskReportText, rememberHistorySecrets } from '../../../history/output-masking.js';
+import type { TrialEvent, TrialRequest } from '../../../history/trial-events.js';
 import { escapeTerminal } from '../../../report/escape.js';
 import { type ExplanationStep, formatStepText, RELEVANCE } from '../../../report/explanation/step.js';
 import { LOG_ROUNDING_NS, type NodeLog } from '../../../report/node-log.js';
@@ -12,9 +14,7 @@ import { findFinalException } from '../../../support/stack-traces.js';
 import { quoteLogLine } from '../../clusters/report/log-steps.js';
 import { looksLikeError, startsMessage } from '../../clusters/report/new-lines.js';
 import { groupTraffic } from '../../clusters/report/traffic/traffic-story.js';
-import type { CapturedTraffic } from '../../clusters/traffic/exchange.js';
 import { describeTrialReply, trialResultsOf } from '../compare/trial-results.js';
-import type { TrialEvent, TrialRequest } from '../model/trials.js';
 import { describeComparedRun } from './trial-lines.js';
 
 /** The serial run behind a warning about a server error. Its texts are masked, and escaped for a terminal. */

@@ -1,5 +1,6 @@
 import type { ComparedRun, ComparisonDetails } from '../../../../checkers/core/violation-details.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
+import type { TrafficExchange } from '../../../history/exchange.js';
 import type { History } from '../../../history/history.js';
 import { type FaultSpan, faultSpansOf } from '../../../report/explanation/faults.js';
 import { formatMilliseconds } from '../../../report/format.js';
@@ -8,7 +9,6 @@ import { createReadRating, isPlainRead } from '../../clusters/report/traffic/con
 import { findEmptyPolls, findIdlePolls } from '../../clusters/report/traffic/routine.js';
 import type { WireCall, WireTask } from '../../clusters/report/traffic/tasks.js';
 import { isEmptyReply } from '../../clusters/report/traffic/wire-text.js';
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
 import { serverKindOf } from '../../clusters/traffic/protocols.js';
 import { type CauseMark, findCauseStatements, touchesTable } from './trial-cause.js';
 import { createObserverTest, findStatementOwners, type TrialSender } from './trial-owners.js';

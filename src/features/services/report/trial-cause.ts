@@ -1,10 +1,10 @@
 import type { StateDifference } from '../../../../checkers/core/violation-details.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
+import type { TrafficExchange } from '../../../history/exchange.js';
 import { groupByKey } from '../../../support/collections.js';
 import type { ReadRating } from '../../clusters/report/traffic/contested-reads.js';
 import type { WireCall } from '../../clusters/report/traffic/tasks.js';
 import { listResources, readWholeRequest, stripMemberNumber } from '../../clusters/report/traffic/wire-text.js';
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
 import { serverKindOf } from '../../clusters/traffic/protocols.js';
 import { LINK_TABLE } from '../compare/noise/id-links.js';
 import { matchesIgnored } from '../model/trials.js';

@@ -1,5 +1,6 @@
 import type { ComparedRun, ComparisonDetails } from '../../../../checkers/core/violation-details.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
+import type { TrafficExchange } from '../../../history/exchange.js';
 import type { History } from '../../../history/history.js';
 import { isMessageLoss } from '../../../history/lost-replies.js';
 import { findBookkeeping } from '../../clusters/report/traffic/bookkeeping.js';
@@ -7,7 +8,6 @@ import { describeActivities, type ExchangeLine } from '../../clusters/report/tra
 import type { WireActivity } from '../../clusters/report/traffic/rank-tasks.js';
 import type { WireCall, WireTask } from '../../clusters/report/traffic/tasks.js';
 import { isDelivery, isEmptyReply, listResources } from '../../clusters/report/traffic/wire-text.js';
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
 import { serverKindOf } from '../../clusters/traffic/protocols.js';
 import { type AssessedCalls, assessRunCalls, effectTimeOf, isHoldingFault, listTrialFaults } from './trial-calls.js';
 import type { TrialSender } from './trial-owners.js';

@@ -1,11 +1,11 @@
 import type { Violation } from '../../../../checkers/core/verdict.js';
 import type { ComparisonDetails } from '../../../../checkers/core/violation-details.js';
+import type { CapturedTraffic } from '../../../history/exchange.js';
 import type { History } from '../../../history/history.js';
 import type { Story } from '../../../report/explanation/select-events.js';
 import { type ExplanationStep, RELEVANCE } from '../../../report/explanation/step.js';
 import { witnessRowsOf } from '../../../report/violations.js';
 import { groupTraffic, replaceOperations, type TrafficStory } from '../../clusters/report/traffic/traffic-story.js';
-import type { CapturedTraffic } from '../../clusters/traffic/exchange.js';
 import { describeComparedRun, listTrialFaultRows } from './trial-lines.js';
 
 /**

@@ -9,7 +9,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { JetStreamManager, NatsConnection, StoredMsg, StreamInfo } from 'nats';
-import type { StoreChange } from '../model/store-changes.js';
+import type { StoreChange } from '../../../history/trial-events.js';
 import { connectToNatsMember } from '../requests/nats.js';
 import {
   diffStoredRows,

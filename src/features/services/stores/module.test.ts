@@ -1,5 +1,5 @@
 import { openGroupStore } from '../../../../test/support/run/store-servers.js';
-import type { StoreChange } from '../model/store-changes.js';
+import type { StoreChange } from '../../../history/trial-events.js';
 
 test('compares the rows that a module dumps as multisets', async () => {
   let tables: object = { users: [{ id: 1, name: 'a' }] };

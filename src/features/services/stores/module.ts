@@ -1,6 +1,6 @@
+import type { StoreChange, StoredRow } from '../../../history/trial-events.js';
 import { describeAdapterError } from '../../clusters/adapter/adapter.js';
 import type { Cluster, Member } from '../../clusters/adapter/api/members.js';
-import type { StoreChange, StoredRow } from '../model/store-changes.js';
 import {
   createMissingRowError,
   diffStoredRows,

@@ -1,6 +1,6 @@
 /** The SQL that reads and writes the rows of a MySQL table. Every value travels as text that restores it exactly. */
 
-import type { StoredRow } from '../model/store-changes.js';
+import type { StoredRow } from '../../../history/trial-events.js';
 import { fitsDouble, pickChangedColumns, type RowWrite } from './store.js';
 
 export interface MysqlTable {

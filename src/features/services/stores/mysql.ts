@@ -8,8 +8,8 @@
 
 import { createRequire } from 'node:module';
 import type { Connection } from 'mysql2/promise';
+import type { StoreChange } from '../../../history/trial-events.js';
 import { getOrCreate } from '../../../support/collections.js';
-import type { StoreChange } from '../model/store-changes.js';
 import {
   guardMysqlTriggers,
   listAutoIncrements,

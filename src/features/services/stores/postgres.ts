@@ -4,7 +4,7 @@
  * with the count -1 and the new one with +1. `read` returns those two rows, and `restore` undoes them.
  */
 
-import type { StoreChange, StoredRow } from '../model/store-changes.js';
+import type { StoreChange, StoredRow } from '../../../history/trial-events.js';
 import {
   createPostgresConnections,
   DEFAULT_DATABASE,

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { probeProgram, testUnlessMissing } from '../../../../test/support/external-programs.js';
 import { openGroupStore, type StoreServer, startStoreServer } from '../../../../test/support/run/store-servers.js';
-import type { StoreChange } from '../model/store-changes.js';
+import type { StoreChange } from '../../../history/trial-events.js';
 import type { CombinedStores } from './stores.js';
 
 const testServer = testUnlessMissing(probeProgram('Redis', '.', 'redis-server', '--version'));

@@ -9,7 +9,7 @@
  * Keys and values are held as latin1 strings, which preserve any bytes.
  */
 import type { Redis } from 'ioredis';
-import type { StoreChange, StoredRow } from '../model/store-changes.js';
+import type { StoreChange, StoredRow } from '../../../history/trial-events.js';
 import {
   createMissingRowError,
   diffStoredRows,

@@ -1,8 +1,8 @@
+import type { StoreChange } from '../../../history/trial-events.js';
 import { describeAdapterError } from '../../clusters/adapter/adapter.js';
 import type { GroupChange, UnmovedCounters } from '../../clusters/adapter/api/adapter-protocol.js';
 import { type GroupState, isStoreKind, type StoreKind } from '../../clusters/adapter/api/group-state.js';
 import type { Cluster } from '../../clusters/adapter/api/members.js';
-import type { StoreChange } from '../model/store-changes.js';
 import { createJetStreamStore } from './jetstream.js';
 import { createModuleStore } from './module.js';
 import { createMysqlStore } from './mysql.js';

@@ -1,6 +1,6 @@
+import type { TrafficExchange } from '../../../history/exchange.js';
 import { getOrCreate } from '../../../support/collections.js';
 import { pluralize } from '../../../support/pluralize.js';
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
 import { areInConflict, withoutResourceIds } from '../model/conflicts.js';
 import { mayWrite } from '../model/wire-steps.js';
 import { isObserved, listScriptedOperations } from '../observe/operation-scripts.js';

@@ -4,7 +4,7 @@ import {
   createStubbedModel,
   type StubbedService,
 } from '../../../../test/support/fake-service/script-model.js';
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
+import type { TrafficExchange } from '../../../history/exchange.js';
 import { scriptPairOf } from '../observe/pair-scripts.js';
 import { listSpecialRaces, observeSpecialStates, type SpecialStates } from './special-races.js';
 

@@ -1,10 +1,10 @@
 /** `lose-request` on a simulated connection and through a proxy, which must pass on the same bytes. */
 
 import { setUpConnected } from '../../../../test/support/run/two-machines.js';
+import type { TrafficExchange } from '../../../history/exchange.js';
 import { createEventQueue } from '../../../hosts/sim/event-queue.js';
 import type { WireListener } from '../../clusters/capture/live-decoding.js';
 import { filterProxiedConnection } from '../../clusters/real/proxied-connection.js';
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
 import type { ReplyRule } from './reply-loss.js';
 
 /** What the client writes, a pause in ms, or what the server writes. */

@@ -5,10 +5,10 @@
  * longer be lost.
  */
 
+import type { TrafficExchange } from '../../../history/exchange.js';
 import type { Timer } from '../../../hosts/node-api/program.js';
 import type { LiveDecoder, WrittenMessage } from '../../clusters/capture/live-decoding.js';
 import type { WireMessage } from '../../clusters/traffic/conversation.js';
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
 
 /** In ns. */
 const MAX_PAUSE = 50e6;

@@ -6,11 +6,11 @@
  * A rule of `lose-request` belongs to the same machine, the one that would reply. It counts decoded requests as they are sent.
  */
 
+import type { TrafficExchange } from '../../../history/exchange.js';
 import type { LostReply } from '../../../history/lost-replies.js';
 import { combineDecisions, type MessageOutcome } from '../../../run/relay/message-outcome.js';
 import { isReplyChosen, REQUEST_TAIL_BYTES, type ReplyChoice } from '../../clusters/faults/reply-choice.js';
 import type { WireMessage } from '../../clusters/traffic/conversation.js';
-import type { TrafficExchange } from '../../clusters/traffic/exchange.js';
 import { matchesExchange } from '../../clusters/traffic/protocols.js';
 import { readTurnHead, TURN_HEAD_BYTES, type TurnReader } from './turns.js';
 

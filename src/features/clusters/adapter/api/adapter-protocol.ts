@@ -1,6 +1,6 @@
 import type { MisspelledExport } from '../../../../history/member-output.js';
+import type { StoreChange } from '../../../../history/trial-events.js';
 import type { Body } from '../../../../hosts/node-api/message.js';
-import type { StoreChange } from '../../../services/model/store-changes.js';
 import type { HealthCheck } from './members.js';
 
 /** The JSON lines between a run and a process of its adapter, other than the clients' messages. */

@@ -4,11 +4,11 @@
  */
 
 import { ADAPTER_NAME } from '../../../../history/event.js';
+import type { TrafficExchange } from '../../../../history/exchange.js';
 import { escapeTerminal } from '../../../../report/escape.js';
 import { type ExplanationStep, RELEVANCE } from '../../../../report/explanation/step.js';
 import { formatElapsed, formatMilliseconds } from '../../../../report/format.js';
 import { groupByKey } from '../../../../support/collections.js';
-import type { TrafficExchange } from '../../traffic/exchange.js';
 import { serverKindOf } from '../../traffic/protocols.js';
 import { describeExchangeOutcome } from '../exchange-text.js';
 import { MIN_ROUTINE_COUNT } from './routine.js';

@@ -1,6 +1,6 @@
 import { ADAPTER_NAME } from '../../../../history/event.js';
+import type { TrafficExchange } from '../../../../history/exchange.js';
 import { groupByKey } from '../../../../support/collections.js';
-import type { TrafficExchange } from '../../traffic/exchange.js';
 import { groupIntoTasks, type WireCall, type WireTask } from './tasks.js';
 import { isEmptyReply } from './wire-text.js';
 

@@ -1,6 +1,6 @@
 import { ADAPTER_NAME } from '../../../../history/event.js';
+import type { TrafficExchange } from '../../../../history/exchange.js';
 import { getOrCreate } from '../../../../support/collections.js';
-import type { TrafficExchange } from '../../traffic/exchange.js';
 import { serverKindOf } from '../../traffic/protocols.js';
 import { isDelivery, isEmptyReply, isUndecoded, listWireValues, maskLiterals, stripMemberNumber } from './wire-text.js';
 

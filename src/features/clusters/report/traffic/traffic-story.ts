@@ -2,6 +2,7 @@ import { askedNodeOf } from '../../../../../checkers/analysis/asked-members.js';
 import { rowsOfKind } from '../../../../../checkers/analysis/event-index.js';
 import type { Violation } from '../../../../../checkers/core/verdict.js';
 import { ADAPTER_NAME, HARNESS } from '../../../../history/event.js';
+import type { CapturedTraffic, TrafficExchange } from '../../../../history/exchange.js';
 import { findFaultKind } from '../../../../history/fault-kinds.js';
 import type { History } from '../../../../history/history.js';
 import { isMessageLoss } from '../../../../history/lost-replies.js';
@@ -12,7 +13,6 @@ import { MAX_SCRIPTED_OPERATIONS } from '../../../../report/explanation/relevanc
 import type { Story } from '../../../../report/explanation/select-events.js';
 import { type ExplanationStep, RELEVANCE } from '../../../../report/explanation/step.js';
 import { stepsInTimeOrder, witnessRowsOf } from '../../../../report/violations.js';
-import type { CapturedTraffic, TrafficExchange } from '../../traffic/exchange.js';
 import { describeActivities, type ExchangeLine } from './exchange-lines.js';
 import { groupByCaller, selectLastRequests } from './last-requests.js';
 import { CUT_SHORT_NS, rankActivities, type WireActivity } from './rank-tasks.js';

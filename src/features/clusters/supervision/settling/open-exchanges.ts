@@ -1,5 +1,5 @@
+import type { TrafficExchange } from '../../../../history/exchange.js';
 import { rememberLatest } from '../../traffic/decoder.js';
-import type { TrafficExchange } from '../../traffic/exchange.js';
 import { isBlockingRead, serverKindOf } from '../../traffic/protocols.js';
 import type { OpenWork, WorkContext } from './work.js';
 

@@ -1,5 +1,5 @@
+import type { TrafficExchange } from '../../../../history/exchange.js';
 import { createLiveDecoders } from '../../capture/live-decoding.js';
-import type { TrafficExchange } from '../../traffic/exchange.js';
 import { createSettling } from './settling.js';
 import { createWorkTracker } from './work-tracker.js';
 

@@ -1,10 +1,10 @@
 /** The messages of PostgreSQL's protocol, and the text of their results. */
 
+import { isSecretField } from '../../../../history/secret-fields.js';
 import { pluralize } from '../../../../support/pluralize.js';
 import { createMasker } from '../../../../support/redact.js';
 import { type ByteStream, type Parsing, UndecodableError } from '../byte-stream.js';
 import { type DecodedMessage, joinPresent, type TextClipper } from '../decoder.js';
-import { isSecretField } from '../masking.js';
 import { formatResultRow, formatSqlResult } from '../sql/results.js';
 import type { SqlValue } from '../sql/statement.js';
 import { decodePostgresValue } from './values.js';

@@ -1,5 +1,6 @@
 /** Redis's commands and replies. Each command is one exchange, also in a transaction. */
 
+import type { TrafficExchange } from '../../../../history/exchange.js';
 import { type Parsing, UndecodableError } from '../byte-stream.js';
 import {
   enqueueRequest,
@@ -9,7 +10,6 @@ import {
   type RequestFields,
   type TextClipper,
 } from '../decoder.js';
-import type { TrafficExchange } from '../exchange.js';
 import { rememberIfSecret, WIRE_MASK } from '../masking.js';
 import { generalizeIds } from '../message-pattern.js';
 import type { RespValue } from './call.js';

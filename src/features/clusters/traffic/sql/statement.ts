@@ -1,8 +1,9 @@
 /** Reads just enough SQL to show a statement with its parameters, to mask it, and to find its role. */
 
+import type { TrafficExchange } from '../../../../history/exchange.js';
+import { isSecretField } from '../../../../history/secret-fields.js';
 import { type RequestFields, rememberLatest, type TextClipper } from '../decoder.js';
-import type { TrafficExchange } from '../exchange.js';
-import { isSecretField, rememberIfSecret, WIRE_MASK } from '../masking.js';
+import { rememberIfSecret, WIRE_MASK } from '../masking.js';
 import { describeSql } from './fields.js';
 import { type SqlToken, toWordSet } from './tokens.js';
 

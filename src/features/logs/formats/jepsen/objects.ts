@@ -1,5 +1,6 @@
 import type { CheckRequest } from '../../../../history/header.js';
 import type { History } from '../../../../history/history.js';
+import { addImportWarning, setSkippedWrite } from '../../../../history/import-notes.js';
 import {
   createObjectDraft,
   type ObjectEntry,
@@ -29,7 +30,6 @@ import { LogFormatError } from '../log-format-error.js';
 import type { ImportOptions, JepsenOptions } from '../options.js';
 import { type LogSource, lineNumberAt } from '../source.js';
 import { quoteStartValue, readStartToken } from '../start-value.js';
-import { addImportWarning, setSkippedWrite } from '../warnings.js';
 import { type JepsenClient, type OnOperationEnd, readClientOperations, validateSameKey } from './clients.js';
 import { type Argument, hasIndependentKeys, isKeyOnlyAt } from './independent-keys.js';
 import { interpretLog } from './interpret.js';

@@ -1,4 +1,5 @@
 import type { History } from '../../../../history/history.js';
+import { addImportWarning } from '../../../../history/import-notes.js';
 import { createTransactionsDraft } from '../../../../history/transactions/draft.js';
 import { setTransactions } from '../../../../history/transactions/from-history.js';
 import { type TokenTable, tokenText, type ValueToken } from '../../../../history/transactions/tokens.js';
@@ -9,7 +10,6 @@ import { readEdnValue } from '../edn/values.js';
 import { assembleImportedHistory } from '../imported-events.js';
 import type { ImportOptions } from '../options.js';
 import type { LogSource } from '../source.js';
-import { addImportWarning } from '../warnings.js';
 import { readClientOperations } from './clients.js';
 import { type Argument, hasIndependentKeys } from './independent-keys.js';
 import { displayedFields, functionNameOf, NO_TOKEN, type OperationMap } from './operation-map.js';

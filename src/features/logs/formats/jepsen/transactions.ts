@@ -1,5 +1,6 @@
 import type { CheckRequest } from '../../../../history/header.js';
 import type { History } from '../../../../history/history.js';
+import { setImportWarnings } from '../../../../history/import-notes.js';
 import {
   beginTransaction,
   createTransactionsDraft,
@@ -18,7 +19,6 @@ import { assembleImportedHistory, type ImportedEvents } from '../imported-events
 import { LogFormatError } from '../log-format-error.js';
 import type { ImportOptions } from '../options.js';
 import { type LogSource, lineNumberAt } from '../source.js';
-import { setImportWarnings } from '../warnings.js';
 import {
   formatProcess,
   type InvokePresence,

@@ -1,8 +1,8 @@
 import type { StateDifference } from '../../../../../checkers/core/violation-details.js';
 import { maskQuotedData, nameStoredField } from '../../../../history/output-masking.js';
+import { clipWireText } from '../../../../history/secret-fields.js';
+import type { TrialEvent } from '../../../../history/trial-events.js';
 import { groupByKey } from '../../../../support/collections.js';
-import { clipWireText } from '../../../clusters/traffic/masking.js';
-import type { TrialEvent } from '../../model/trials.js';
 import { listWrongCompensations } from '../judgments/compensations.js';
 import type { SerialRuns } from '../serial-runs.js';
 import { type Cell, type ChangedRow, KEY_COLUMN, listColumnValues } from '../state/rows.js';

@@ -9,10 +9,10 @@ import { formatReportedErrorRow } from '../../../../../checkers/diagnosis/error-
 import { USER_ARGUMENT, userOfArguments } from '../../../../history/event.js';
 import type { History } from '../../../../history/history.js';
 import { canonicalJson } from '../../../../history/json/exact-json.js';
+import { clipWireText } from '../../../../history/secret-fields.js';
+import type { TrialEvent, TrialRequest } from '../../../../history/trial-events.js';
 import { joinWithAnd } from '../../../../support/format-text.js';
 import { SECRET_MASK } from '../../../../support/seen-secrets.js';
-import { clipWireText } from '../../../clusters/traffic/masking.js';
-import type { TrialEvent, TrialRequest } from '../../model/trials.js';
 import { findFinalObservation, listNearestRuns } from '../compare-trial.js';
 import { LINK_TABLE } from '../noise/id-links.js';
 import { isAcknowledged, type SerialRuns } from '../serial-runs.js';

@@ -1,5 +1,5 @@
+import type { TrialEvent } from '../../../../history/trial-events.js';
 import { groupByKey } from '../../../../support/collections.js';
-import type { TrialEvent } from '../../model/trials.js';
 import { findFinalObservation, isAfterResend, listNearestRuns } from '../compare-trial.js';
 import { isResidueInTable } from '../judgments/residue.js';
 import type { SerialRuns } from '../serial-runs.js';

@@ -1,5 +1,5 @@
+import type { TrialEvent } from '../../../../history/trial-events.js';
 import { groupByKey } from '../../../../support/collections.js';
-import type { TrialEvent } from '../../model/trials.js';
 import { readAmount } from '../noise/words.js';
 import { type Cell, type ChangedRow, flattenChanges, isReplyCell } from '../state/rows.js';
 

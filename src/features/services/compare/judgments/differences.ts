@@ -1,5 +1,6 @@
+import type { TrialEvent } from '../../../../history/trial-events.js';
 import { groupByKey } from '../../../../support/collections.js';
-import { matchesIgnored, type TrialEvent } from '../../model/trials.js';
+import { matchesIgnored } from '../../model/trials.js';
 import { LINK_TABLE } from '../noise/id-links.js';
 import type { ChangedRow } from '../state/rows.js';
 import { listChangedCells, listRowsOfState, type NetState, toNetState } from '../state/states.js';

@@ -1,4 +1,5 @@
-import { matchesIgnored, type TrialEvent } from '../../model/trials.js';
+import type { TrialEvent } from '../../../../history/trial-events.js';
+import { matchesIgnored } from '../../model/trials.js';
 import { type ChangedRow, nameKeyTable } from '../state/rows.js';
 import { listRowsOfState, type NetState, subtractStates } from '../state/states.js';
 import { isSameTable } from './differences.js';

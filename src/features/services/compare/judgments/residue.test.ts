@@ -9,7 +9,7 @@ import {
 import { compareFakeService, createFakeScenario } from '../../../../../test/support/fake-service/run-fake.js';
 import { exactlyOnce } from '../../../../../test/support/fake-service/services.js';
 import { checkModelTrial } from '../../../../../test/support/history/trial-histories.js';
-import type { StoreChange } from '../../model/store-changes.js';
+import type { StoreChange } from '../../../../history/trial-events.js';
 
 // An attempt that fails may leave residue. Each harmless case has a similar bug beside it.
 

@@ -20,10 +20,9 @@ import {
   exactlyOnce,
 } from '../../../../../test/support/fake-service/services.js';
 import { checkModelTrial, type ModelOutcome } from '../../../../../test/support/history/trial-histories.js';
+import type { StoreChange, StoredRow, TrialEvent } from '../../../../history/trial-events.js';
 import type { Scenario } from '../../../../scenario/scenario.js';
 import { listTablesReadSkippingLocks } from '../../model/conflicts.js';
-import type { StoreChange, StoredRow } from '../../model/store-changes.js';
-import type { TrialEvent } from '../../model/trials.js';
 import { JUDGMENTS, type Judgment, type JudgmentName } from './table.js';
 
 // Each judgment has the correct service that needs it, and a similar one that it must not excuse.

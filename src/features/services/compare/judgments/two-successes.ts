@@ -1,6 +1,6 @@
+import type { TrialEvent, TrialRequest } from '../../../../history/trial-events.js';
 import { groupByKey } from '../../../../support/collections.js';
 import { sum } from '../../../../support/numbers.js';
-import type { TrialEvent, TrialRequest } from '../../model/trials.js';
 import { toReplyRow } from '../noise/replies.js';
 import { ID_MASK, VALUE_MASK } from '../noise/variation.js';
 import type { SerialRuns } from '../serial-runs.js';

@@ -1,7 +1,7 @@
+import type { TrialEvent } from '../../../../history/trial-events.js';
 import { groupByKey } from '../../../../support/collections.js';
 import { sum } from '../../../../support/numbers.js';
-import { parseStoredTime } from '../../model/store-changes.js';
-import type { TrialEvent } from '../../model/trials.js';
+import { parseStoredTime } from '../../model/stored-time.js';
 import { type ChangedRow, nameKeyTable, omitPaths, pathOfCell } from '../state/rows.js';
 import type { RunIndex } from '../state/run-index.js';
 import { listChangedCells, listChangedPaths, listNetPaths, listRowsOfState, toNetState } from '../state/states.js';

@@ -1,4 +1,4 @@
-import type { KnownNoise, TrialEvent } from '../../model/trials.js';
+import type { KnownNoise, TrialEvent } from '../../../../history/trial-events.js';
 import { type Cell, type ChangedRow, omitPaths, pathOfCell } from '../state/rows.js';
 import type { RunIndex } from '../state/run-index.js';
 import { listChangedPaths, subtractStates, toNetState } from '../state/states.js';

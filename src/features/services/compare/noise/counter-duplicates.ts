@@ -1,5 +1,5 @@
+import type { KnownNoise, TrialEvent } from '../../../../history/trial-events.js';
 import { getOrCreate } from '../../../../support/collections.js';
-import type { KnownNoise, TrialEvent } from '../../model/trials.js';
 import { type CellValue, type ChangedRow, isKeyCell, pathOfCell } from '../state/rows.js';
 import { TIME_MASK } from './hide-words.js';
 import { nameColumn } from './id-counters.js';

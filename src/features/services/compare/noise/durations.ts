@@ -1,6 +1,6 @@
+import type { TrialEvent } from '../../../../history/trial-events.js';
 import { getOrCreate } from '../../../../support/collections.js';
 import { sum } from '../../../../support/numbers.js';
-import type { TrialEvent } from '../../model/trials.js';
 import { type ChangedRow, pathOfCell } from '../state/rows.js';
 import { listWords, readAmount } from './words.js';
 

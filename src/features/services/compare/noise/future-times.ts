@@ -1,6 +1,6 @@
+import type { TrialEvent } from '../../../../history/trial-events.js';
 import { getOrCreate } from '../../../../support/collections.js';
-import { parseStoredTime } from '../../model/store-changes.js';
-import type { TrialEvent } from '../../model/trials.js';
+import { parseStoredTime } from '../../model/stored-time.js';
 import { type ChangedRow, pathOfCell } from '../state/rows.js';
 import { TIME_MASK } from './hide-words.js';
 import type { Mask } from './variation.js';

@@ -1,5 +1,5 @@
 import { checkModelTrial } from '../../../../../test/support/history/trial-histories.js';
-import type { StoreChange } from '../../model/store-changes.js';
+import type { StoreChange } from '../../../../history/trial-events.js';
 
 const TABLE = { kind: 'table' as const, primaryKey: ['id'], removed: [] };
 

@@ -1,4 +1,4 @@
-import type { IdCounter } from '../../model/trials.js';
+import type { IdCounter } from '../../../../history/trial-events.js';
 import {
   type Cell,
   type ChangedRow,

@@ -2,8 +2,8 @@ import * as fc from 'fast-check';
 import { type FakeService, set } from '../../../../../test/support/fake-service/program.js';
 import { compareFakeService, createFakeScenario } from '../../../../../test/support/fake-service/run-fake.js';
 import { checkModelTrial } from '../../../../../test/support/history/trial-histories.js';
+import type { StoreChange } from '../../../../history/trial-events.js';
 import { integerIn, keyedRandom, randomSequence } from '../../../../hosts/node-api/random.js';
-import type { StoreChange } from '../../model/store-changes.js';
 
 test('a line under the wrong order fails, although both IDs are masked', () => {
   const random = randomSequence(keyedRandom(1, 'ids', 'n1'));

@@ -1,5 +1,5 @@
+import type { TrialEvent } from '../../../../history/trial-events.js';
 import { getOrCreate, groupByKey } from '../../../../support/collections.js';
-import type { TrialEvent } from '../../model/trials.js';
 import { type Cell, type ChangedRow, isKeyCell, pathOfCell } from '../state/rows.js';
 import { subtractStates, toNetState } from '../state/states.js';
 import type { Variation } from './variation.js';

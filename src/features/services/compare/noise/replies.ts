@@ -1,5 +1,5 @@
+import type { TrialEvent, TrialRequest } from '../../../../history/trial-events.js';
 import { getOrCreate, groupByKey } from '../../../../support/collections.js';
-import type { TrialEvent, TrialRequest } from '../../model/trials.js';
 import { type ChangedRow, flattenChanges, flattenReply, omitPaths } from '../state/rows.js';
 import type { RunIndex } from '../state/run-index.js';
 import { listChangedCells, listRowsOfState, type NetState, subtractStates, toNetState } from '../state/states.js';

@@ -1,4 +1,4 @@
-import type { CompareSettings } from '../../model/trials.js';
+import type { CompareSettings } from '../../../../history/trial-events.js';
 import type { QueueUse } from '../queues/queue-data.js';
 import { pathOfCell } from '../state/rows.js';
 import type { RunIndex } from '../state/run-index.js';

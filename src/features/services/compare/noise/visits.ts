@@ -1,6 +1,6 @@
+import type { TrialEvent } from '../../../../history/trial-events.js';
 import { groupByKey } from '../../../../support/collections.js';
-import { parseStoredTime } from '../../model/store-changes.js';
-import type { TrialEvent } from '../../model/trials.js';
+import { parseStoredTime } from '../../model/stored-time.js';
 import { type Cell, type ChangedRow, omitPaths, pathOfCell } from '../state/rows.js';
 import { listNetPaths, listRowsOfState, toNetState } from '../state/states.js';
 

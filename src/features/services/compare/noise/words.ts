@@ -1,4 +1,4 @@
-import { parseStoredTime } from '../../model/store-changes.js';
+import { parseStoredTime } from '../../model/stored-time.js';
 import type { CellValue } from '../state/rows.js';
 
 /**

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkModelTrial } from '../../../../../test/support/history/trial-histories.js';
+import type { StoreChange, StoredRow } from '../../../../history/trial-events.js';
 import { PACKAGE_ROOT } from '../../../../support/package-root.js';
-import type { StoreChange, StoredRow } from '../../model/store-changes.js';
 import { JOB_QUEUES } from './table.js';
 
 /** A correct `pay` credits 5 through a job. Each test adds what a queue has stored to the serial runs or to a trial with a crash. */

@@ -1,7 +1,7 @@
+import type { StoreChange, StoredRow, TrialEvent } from '../../../../history/trial-events.js';
 import { getOrCreate, groupByKey } from '../../../../support/collections.js';
 import { sum } from '../../../../support/numbers.js';
-import type { StoreChange, StoredRow } from '../../model/store-changes.js';
-import { matchesIgnored, type TrialEvent } from '../../model/trials.js';
+import { matchesIgnored } from '../../model/trials.js';
 import { type ChangedRow, flattenChanges, nameKeyTable, omitPaths, parseEmbeddedJson } from '../state/rows.js';
 import type { RunIndex } from '../state/run-index.js';
 import { JOB_QUEUES, type JobQueue, type JobState, type QueuePlace } from './table.js';

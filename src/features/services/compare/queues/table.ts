@@ -1,4 +1,4 @@
-import type { StoredRow } from '../../model/store-changes.js';
+import type { StoredRow } from '../../../../history/trial-events.js';
 
 /**
  * What the known job queues store for themselves, with one row for each library. queue-data.ts applies the rows.

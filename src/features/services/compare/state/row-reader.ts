@@ -1,6 +1,7 @@
 import type { Header } from '../../../../history/header.js';
+import type { TrialEvent } from '../../../../history/trial-events.js';
 import { getOrCreate } from '../../../../support/collections.js';
-import { matchesIgnored, type TrialEvent } from '../../model/trials.js';
+import { matchesIgnored } from '../../model/trials.js';
 import { type Cell, type ChangedRow, isReplyCell, omitPaths } from './rows.js';
 
 /**

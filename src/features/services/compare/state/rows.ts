@@ -1,5 +1,5 @@
+import type { StoreChange } from '../../../../history/trial-events.js';
 import { generalizeIds } from '../../../clusters/traffic/message-pattern.js';
-import type { StoreChange } from '../../model/store-changes.js';
 
 /**
  * Flattens the changes of stores, the calls to stubs and the replies into rows of plain cells, so that one comparison

@@ -1,5 +1,5 @@
+import type { KnownNoise, TrialEvent, TrialRequest } from '../../../../history/trial-events.js';
 import { groupByKey } from '../../../../support/collections.js';
-import type { KnownNoise, TrialEvent, TrialRequest } from '../../model/trials.js';
 
 /**
  * Groups the serial runs by their requests, so that repetitions can be compared with each other. For example, two runs of `book` and

@@ -1,7 +1,7 @@
+import type { TrafficExchange } from '../../../../history/exchange.js';
 import { isUpdateIn } from '../../../../history/updates.js';
 import type { OperationStep } from '../../../../scenario/scenario.js';
 import { addIfAbsent } from '../../../../support/collections.js';
-import type { TrafficExchange } from '../../../clusters/traffic/exchange.js';
 import { createStepMatcher } from '../../model/step-address.js';
 import { omitTimerWork } from '../../model/timer-work.js';
 import { formatStepLabel, type WireStep } from '../../model/wire-steps.js';

@@ -1,7 +1,7 @@
+import type { TrialEvent } from '../../../../history/trial-events.js';
 import { listTrialRequests } from '../../../../scenario/scenario.js';
 import { isAcknowledged } from '../../compare/serial-runs.js';
 import { listNetPaths, subtractStates } from '../../compare/state/states.js';
-import type { TrialEvent } from '../../model/trials.js';
 import { limitTimerWatch } from '../../waits.js';
 import type { TrialTask } from '../trial/task.js';
 import { addNoise, findSerialRuns, keyOfSerialRun, type Order, type Round, tracesOf } from './round.js';

@@ -1,6 +1,6 @@
+import type { TrialEvent, TrialRequest } from '../../../../history/trial-events.js';
 import type { OperationStep } from '../../../../scenario/scenario.js';
 import { isAcknowledged } from '../../compare/serial-runs.js';
-import type { TrialEvent, TrialRequest } from '../../model/trials.js';
 import { runBackToBack } from '../trial/reference-trials.js';
 import type { TrialTask } from '../trial/task.js';
 import { findSerialRuns, hasTimeout, markRefusalsInBody, type Round, UnsteadyError } from './round.js';

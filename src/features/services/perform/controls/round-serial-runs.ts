@@ -1,8 +1,8 @@
+import type { TrialRequest } from '../../../../history/trial-events.js';
 import type { OperationStep } from '../../../../scenario/scenario.js';
 import { addIfAbsent, getOrCreate } from '../../../../support/collections.js';
 import { mayDifferInDuration } from '../../compare/noise/durations.js';
 import { isAcknowledged } from '../../compare/serial-runs.js';
-import type { TrialRequest } from '../../model/trials.js';
 import { limitTimerWatch } from '../../waits.js';
 import type { RecordedSerialRun } from '../trial/cross-trial-state.js';
 import { runSerially, runSlowed } from '../trial/reference-trials.js';

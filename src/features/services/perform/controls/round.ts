@@ -1,12 +1,11 @@
 import { findReportedError } from '../../../../history/error-table.js';
+import type { KnownNoise, StoreChange, TrialEvent, TrialRequest, TrialTest } from '../../../../history/trial-events.js';
 import type { OperationStep } from '../../../../scenario/scenario.js';
 import { getOrCreate } from '../../../../support/collections.js';
 import { findAnomaly, isFailingAnomaly } from '../../compare/compare-trial.js';
 import { isAcknowledged, studySerialRuns, type Unsteadiness } from '../../compare/serial-runs.js';
 import { flattenChanges, flattenReply, pathOfCell } from '../../compare/state/rows.js';
 import { subtractStates } from '../../compare/state/states.js';
-import type { StoreChange } from '../../model/store-changes.js';
-import type { KnownNoise, TrialEvent, TrialRequest, TrialTest } from '../../model/trials.js';
 import type { TrialTask } from '../trial/task.js';
 import type { LoneTrace, SerialRequest } from '../trial/trial-plans.js';
 import type { PerformedTrial, TrialMode, TrialRunner } from '../trial/trial-runner.js';

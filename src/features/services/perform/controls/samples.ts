@@ -1,8 +1,8 @@
+import type { TrialEvent } from '../../../../history/trial-events.js';
 import { isRenumberedId } from '../../compare/noise/id-counters.js';
 import { listWords } from '../../compare/noise/words.js';
 import { isAcknowledged } from '../../compare/serial-runs.js';
 import { flattenChanges, isReplyCell, listNewKeys } from '../../compare/state/rows.js';
-import type { TrialEvent } from '../../model/trials.js';
 import { runSerially } from '../trial/reference-trials.js';
 import type { TrialTask } from '../trial/task.js';
 import { createIdempotencyKey } from '../trial/trial-runner.js';

@@ -1,3 +1,4 @@
+import type { IdCounter, StoreChange, StoredRow } from '../../../../history/trial-events.js';
 import type { OperationStep } from '../../../../scenario/scenario.js';
 import { addIfAbsent, getOrCreate } from '../../../../support/collections.js';
 import { sum } from '../../../../support/numbers.js';
@@ -7,8 +8,6 @@ import { identifyRow, nameColumn } from '../../compare/noise/id-counters.js';
 import { listWords, readNumberInWord, splitAtWords } from '../../compare/noise/words.js';
 import { isAcknowledged } from '../../compare/serial-runs.js';
 import { type ChangedRow, extractNumberedFields, flattenChanges, isKeyCell } from '../../compare/state/rows.js';
-import type { StoreChange, StoredRow } from '../../model/store-changes.js';
-import type { IdCounter } from '../../model/trials.js';
 import type { TrialTask } from '../trial/task.js';
 import { callStateHook, TrialError } from '../trial/trial-ports.js';
 import { addNoise, findSerialRuns, type Round } from './round.js';

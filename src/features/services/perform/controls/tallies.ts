@@ -1,6 +1,6 @@
+import type { TrialEvent } from '../../../../history/trial-events.js';
 import { isAcknowledged, type SerialRuns } from '../../compare/serial-runs.js';
 import { pathOfCell } from '../../compare/state/rows.js';
-import type { TrialEvent } from '../../model/trials.js';
 import type { CrossTrialState } from '../trial/cross-trial-state.js';
 
 /**

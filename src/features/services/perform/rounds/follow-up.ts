@@ -1,3 +1,4 @@
+import type { TrialEvent } from '../../../../history/trial-events.js';
 import { groupByKey } from '../../../../support/collections.js';
 import { sum } from '../../../../support/numbers.js';
 import {
@@ -16,7 +17,6 @@ import { keyOfJobs } from '../../compare/queues/queue-data.js';
 import { isAcknowledged } from '../../compare/serial-runs.js';
 import type { ChangedRow } from '../../compare/state/rows.js';
 import { listChangedPaths, toNetState } from '../../compare/state/states.js';
-import type { TrialEvent } from '../../model/trials.js';
 import { addEarlyRuns, areDifferentUpdates, hasEarlyRun } from '../controls/early-runs.js';
 import { findRareTimersInTrial } from '../controls/rare-timers.js';
 import { listReplyControls } from '../controls/reply-controls.js';

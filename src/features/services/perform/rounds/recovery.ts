@@ -1,11 +1,11 @@
+import type { TrialEvent, TrialRequest } from '../../../../history/trial-events.js';
 import { faultModelOf } from '../../../../scenario/conditions.js';
 import type { OperationStep } from '../../../../scenario/scenario.js';
 import { TIME_MASK } from '../../compare/noise/hide-words.js';
 import { isAcknowledged } from '../../compare/serial-runs.js';
 import type { Cell } from '../../compare/state/rows.js';
 import { listChangedCells } from '../../compare/state/states.js';
-import { parseStoredTime } from '../../model/store-changes.js';
-import type { TrialEvent, TrialRequest } from '../../model/trials.js';
+import { parseStoredTime } from '../../model/stored-time.js';
 import { findSerialRuns, type Round, readTrialState } from '../controls/round.js';
 import { addSerialRun } from '../controls/round-serial-runs.js';
 import { performSample } from '../controls/samples.js';

@@ -1,5 +1,6 @@
+import type { TrafficExchange } from '../../../../history/exchange.js';
+import type { TrialRequest } from '../../../../history/trial-events.js';
 import { addIfAbsent, groupByKey } from '../../../../support/collections.js';
-import type { TrafficExchange } from '../../../clusters/traffic/exchange.js';
 import { isStoreProtocol } from '../../../clusters/traffic/protocols.js';
 import { listWords, splitAtWords } from '../../compare/noise/words.js';
 import { flattenReply } from '../../compare/state/rows.js';
@@ -10,7 +11,6 @@ import {
   subtractStates,
   toNetState,
 } from '../../compare/state/states.js';
-import type { TrialRequest } from '../../model/trials.js';
 import type { WireStep } from '../../model/wire-steps.js';
 import { studyLastRequest } from '../controls/early-runs.js';
 import { findSerialRuns, type Order, type Round, tracesOf } from '../controls/round.js';

@@ -1,4 +1,5 @@
 import { ADAPTER_NAME } from '../../../../history/event.js';
+import type { TrialEvent, TrialRequest } from '../../../../history/trial-events.js';
 import { isUpdateIn } from '../../../../history/updates.js';
 import { faultModelOf } from '../../../../scenario/conditions.js';
 import type { OperationStep } from '../../../../scenario/scenario.js';
@@ -10,7 +11,6 @@ import { pathOfCell } from '../../compare/state/rows.js';
 import { listRowsOfState } from '../../compare/state/states.js';
 import { describeTrialReply } from '../../compare/trial-results.js';
 import { PROMPT_WORK_NS } from '../../model/timer-work.js';
-import type { TrialEvent, TrialRequest } from '../../model/trials.js';
 import type { WireStep } from '../../model/wire-steps.js';
 import { explainsChange } from '../../plan/unseen-writes.js';
 import { addEarlyRuns, areDifferentUpdates, studyLastRequest } from '../controls/early-runs.js';

@@ -1,10 +1,10 @@
+import type { TrialsEvent } from '../../../../history/trial-events.js';
 import { createScenarioDriver } from '../../../../run/drivers/scenario-driver.js';
 import type { Scenario } from '../../../../scenario/scenario.js';
 import { joinWithAnd } from '../../../../support/format-text.js';
 import { hasSavedStore } from '../../../clusters/adapter/api/members.js';
 import type { Unsteadiness } from '../../compare/serial-runs.js';
 import { describeTrialReply, formatWaiver } from '../../compare/trial-results.js';
-import type { TrialsEvent } from '../../model/trials.js';
 import { chooseTrialPace, type TrialPace, toDryRunPace } from '../../waits.js';
 import { UNMOVED_COUNTERS } from '../controls/moved-counters.js';
 import { beginRound, NewRoundError, RememberedError, type Round, UnsteadyError } from '../controls/round.js';

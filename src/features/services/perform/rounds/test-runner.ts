@@ -1,9 +1,10 @@
+import type { TrialEvent, TrialTest } from '../../../../history/trial-events.js';
 import type { OperationStep } from '../../../../scenario/scenario.js';
 import { addIfAbsent } from '../../../../support/collections.js';
 import { maskSecrets } from '../../../../support/redact.js';
 import { findAnomaly, findHeldJob, listDifferingPaths, listUnfinishedJobs } from '../../compare/compare-trial.js';
 import { describeTrialReply } from '../../compare/trial-results.js';
-import { findWaiver, hasOverlap, nameTrialSubject, type TrialEvent, type TrialTest } from '../../model/trials.js';
+import { findWaiver, hasOverlap, nameTrialSubject } from '../../model/trials.js';
 import type { WireStep } from '../../model/wire-steps.js';
 import { DEFAULT_MAX_STEPS } from '../../plan/choose-steps.js';
 import { mayBeRateLimited, ruleOutRateLimit } from '../controls/rate-limits.js';

@@ -1,9 +1,9 @@
 import { findGivenFailure } from '../../../../../checkers/analysis/operations.js';
 import { runCheckers, withInvariantsCheck } from '../../../../../checkers/core/run-checkers.js';
+import type { CapturedTraffic } from '../../../../history/exchange.js';
 import { parseHistory } from '../../../../history/io/read.js';
 import type { RecordedSimulation } from '../../../../run/run-options.js';
 import type { Scenario } from '../../../../scenario/scenario.js';
-import type { CapturedTraffic } from '../../../clusters/traffic/exchange.js';
 import { listBeforeRequests } from '../../model/routine.js';
 import type { TracedRun, TraceSettings } from '../../model/traced-run.js';
 import type { EventRange } from '../trial/excerpt.js';

@@ -1,4 +1,5 @@
 import { canonicalJson } from '../../../../history/json/exact-json.js';
+import type { StoreChange, TrialRequest } from '../../../../history/trial-events.js';
 import { createStepExecutor, stepExecutorPortsOf } from '../../../../run/drivers/steps.js';
 import { listStepOperations } from '../../../../run/expectations.js';
 import {
@@ -9,8 +10,6 @@ import {
 } from '../../../../scenario/scenario.js';
 import { groupByKey } from '../../../../support/collections.js';
 import { isAcknowledged, isUpdateRequest } from '../../compare/serial-runs.js';
-import type { StoreChange } from '../../model/store-changes.js';
-import type { TrialRequest } from '../../model/trials.js';
 import { serviceWaitsOf } from '../../waits.js';
 import { previewComparison } from '../rounds/preview.js';
 import { createTrials, type PreparedTrials } from '../rounds/run-trials.js';

@@ -1,7 +1,7 @@
 import { findReportedError } from '../../../../history/error-table.js';
+import type { TrialRequest } from '../../../../history/trial-events.js';
 import type { ScenarioStep } from '../../../../scenario/scenario.js';
 import { isAcknowledged } from '../../compare/serial-runs.js';
-import type { TrialRequest } from '../../model/trials.js';
 import type { TrialTask } from '../trial/task.js';
 
 /**

@@ -1,9 +1,8 @@
 import { canonicalJson } from '../../../../history/json/exact-json.js';
+import type { KnownNoise, StoreChange, TrialEvent } from '../../../../history/trial-events.js';
 import type { MemberRunPorts } from '../../../../run/drivers/driver.js';
 import { getOrCreate } from '../../../../support/collections.js';
 import type { UnmovedCounters } from '../../../clusters/adapter/api/adapter-protocol.js';
-import type { StoreChange } from '../../model/store-changes.js';
-import type { KnownNoise, TrialEvent } from '../../model/trials.js';
 import type { DataSource } from '../../plan/unseen-writes.js';
 import type { EventRange } from './excerpt.js';
 import type { LoneTrace, SerialRequest } from './trial-plans.js';

@@ -4,7 +4,7 @@ import { createRecorder } from '../../../../history/io/recorder/jsonl-recorder.j
 import { memorySink } from '../../../../history/io/recorder/sinks.js';
 import { lazyJsonText } from '../../../../history/json/lazy-json.js';
 import type { ReferenceEvent } from '../../../../history/references.js';
-import type { TrialEvent } from '../../model/trials.js';
+import type { TrialEvent } from '../../../../history/trial-events.js';
 
 /**
  * A scenario that shares its members still gets a history of its own, so that every checker and report can read it like any other.

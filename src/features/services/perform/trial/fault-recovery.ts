@@ -1,4 +1,5 @@
-import { EARLY_REDELIVERY, type TrialRequest } from '../../model/trials.js';
+import type { TrialRequest } from '../../../../history/trial-events.js';
+import { EARLY_REDELIVERY } from '../../model/trials.js';
 import type { TrialTask } from './task.js';
 import { type AimedFault, isLoss } from './trial-faults.js';
 import type { TrialPlan } from './trial-plans.js';

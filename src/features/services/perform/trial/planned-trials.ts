@@ -1,6 +1,7 @@
+import type { TrialRequest } from '../../../../history/trial-events.js';
 import type { WireMessage } from '../../../clusters/traffic/conversation.js';
 import { isAdapterRequest, listTablesReadSkippingLocks, wereSentInTurn } from '../../model/conflicts.js';
-import { STEP_NOT_REACHED, type TrialRequest } from '../../model/trials.js';
+import { STEP_NOT_REACHED } from '../../model/trials.js';
 import { settleAfterFault } from './fault-recovery.js';
 import { awaitCallback, sleep, type TrialTask } from './task.js';
 import { type AimedFault, isLoss, planCrashOf, planFaultAt } from './trial-faults.js';

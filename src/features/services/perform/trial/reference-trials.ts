@@ -1,8 +1,8 @@
 import { ADAPTER_NAME } from '../../../../history/event.js';
+import type { TrafficExchange } from '../../../../history/exchange.js';
+import type { TrialRequest } from '../../../../history/trial-events.js';
 import { listTrialRequests, type OperationStep } from '../../../../scenario/scenario.js';
-import type { TrafficExchange } from '../../../clusters/traffic/exchange.js';
 import { outlineExchange } from '../../model/caused-exchanges.js';
-import type { TrialRequest } from '../../model/trials.js';
 import { createGroupLookup, hasWritten } from '../../model/wire-steps.js';
 import { createSameDataTest, findLostClaim, hasGivenUp, mayDecline } from '../../plan/background-work.js';
 import { sendDuringWork } from './planned-trials.js';

@@ -1,11 +1,10 @@
 import { userOfArguments } from '../../../../history/event.js';
+import type { StoreChange, StoredRow, TrialRequest } from '../../../../history/trial-events.js';
 import type { OperationCompletion, OperationRequest } from '../../../../run/clients/session.js';
 import { listTrialRequests, type OperationStep } from '../../../../scenario/scenario.js';
 import { isPlainMap } from '../../../../scenario/system-file/source.js';
 import { getOrCreate } from '../../../../support/collections.js';
 import { describeTrialReply } from '../../compare/trial-results.js';
-import type { StoreChange, StoredRow } from '../../model/store-changes.js';
-import type { TrialRequest } from '../../model/trials.js';
 import { awaitCallback, type TrialTask } from './task.js';
 import { TrialError, type TrialPorts, toTrialRequest } from './trial-ports.js';
 

@@ -1,8 +1,8 @@
 import { ADAPTER_NAME } from '../../../../history/event.js';
+import type { TrafficExchange } from '../../../../history/exchange.js';
+import type { StoreChange } from '../../../../history/trial-events.js';
 import type { Scenario } from '../../../../scenario/scenario.js';
 import { addIfAbsent, groupByKey } from '../../../../support/collections.js';
-import type { TrafficExchange } from '../../../clusters/traffic/exchange.js';
-import type { StoreChange } from '../../model/store-changes.js';
 import { createGroupLookup } from '../../model/wire-steps.js';
 
 /**

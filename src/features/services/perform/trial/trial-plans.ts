@@ -1,5 +1,5 @@
+import type { TrafficExchange } from '../../../../history/exchange.js';
 import type { OperationStep, Scenario } from '../../../../scenario/scenario.js';
-import type { TrafficExchange } from '../../../clusters/traffic/exchange.js';
 import { estimateLagMs } from '../../model/lag.js';
 import { createStepMatcher, type GroupLookup, type StepMatcher } from '../../model/step-address.js';
 import { canTear } from '../../model/tearing.js';

@@ -1,12 +1,12 @@
 import { classifyReply } from '../../../../../checkers/analysis/classify-reply.js';
 import { unwrapResult } from '../../../../history/references.js';
+import type { TrialRequest } from '../../../../history/trial-events.js';
 import type { OperationCompletion } from '../../../../run/clients/session.js';
 import type { MemberRunPorts } from '../../../../run/drivers/driver.js';
 import { runGiven } from '../../../../run/drivers/given.js';
 import type { RunContext } from '../../../../run/runner/run-context.js';
 import type { GroupChange, StateCall } from '../../../clusters/adapter/api/adapter-protocol.js';
 import { memberTimeoutOf } from '../../../clusters/adapter/api/members.js';
-import type { TrialRequest } from '../../model/trials.js';
 import { awaitCallback, type TrialTask } from './task.js';
 import { undoPreparation } from './unserved-requests.js';
 

@@ -1,8 +1,8 @@
 import type { PendingWorkReport } from '../../../../history/pending-work.js';
+import type { TrialEvent, TrialRequest } from '../../../../history/trial-events.js';
 import { EPOCH_SECONDS } from '../../../../hosts/sim/clock.js';
 import type { PlannedFault } from '../../../../run/faults/fault.js';
 import { epochOfDate } from '../../../clusters/members/member-date.js';
-import type { TrialEvent, TrialRequest } from '../../model/trials.js';
 import { formatStepLabel } from '../../model/wire-steps.js';
 import type { TrialPace } from '../../waits.js';
 import type { CrossTrialState } from './cross-trial-state.js';

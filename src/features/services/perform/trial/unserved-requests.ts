@@ -1,8 +1,8 @@
+import type { StoreChange } from '../../../../history/trial-events.js';
 import type { MemberRunPorts } from '../../../../run/drivers/driver.js';
 import type { StateCall } from '../../../clusters/adapter/api/adapter-protocol.js';
 import { hasSavedStore, memberTimeoutOf } from '../../../clusters/adapter/api/members.js';
 import { pauseBeforeRepeat } from '../../../clusters/supervision/first-answer.js';
-import type { StoreChange } from '../../model/store-changes.js';
 import { sleep, type TrialTask } from './task.js';
 
 /**
