@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type * as RunCheckers from '../../checkers/core/run-checkers.js';
 import type * as Jepsen from '../../src/features/logs/formats/jepsen/read.js';
-import type * as Source from '../../src/features/logs/formats/source.js';
 import type { History } from '../../src/history/history.js';
 import type * as Read from '../../src/history/io/read.js';
+import type * as Source from '../../src/history/logs/source.js';
 import { cpuMillisOf } from '../compare-checkouts.js';
 
 export interface CheckingRequest {

@@ -1,7 +1,7 @@
 import { readJepsen } from '../../src/features/logs/formats/jepsen/read.js';
-import { createLogSource } from '../../src/features/logs/formats/source.js';
 import { findCertificateFlaw } from '../../src/features/logs/verify/verify.js';
 import type { Certificate } from '../../src/history/certificate.js';
+import { createLogSource } from '../../src/history/logs/source.js';
 import { transactionsOf } from '../../src/history/transactions/from-history.js';
 import type { Transactions } from '../../src/history/transactions/model.js';
 import { runChecker } from '../core/run-checker.js';

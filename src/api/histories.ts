@@ -1,11 +1,11 @@
 import { isJepsenBankLog } from '../app/check-selection.js';
+import { importOptionsOf, type LogSettings } from '../app/import-options.js';
 import { UsageError, unknownValueError } from '../app/usage-error.js';
 import { LOG_FORMATS, readLog } from '../features/logs/formats/formats.js';
 import { readJepsen } from '../features/logs/formats/jepsen/read.js';
-import { createLogSource } from '../features/logs/formats/source.js';
-import { importOptionsOf, type LogSettings } from '../features/logs/import-options.js';
 import type { History } from '../history/history.js';
 import { HistoryError } from '../history/io/errors.js';
+import { createLogSource } from '../history/logs/source.js';
 import { describeArgument, validateOptions } from './arguments.js';
 import { withTrimmedStack } from './trim-stack.js';
 

@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { TARBALL_NAME } from '../../src/features/workers/job/pack-package.js';
+import { TARBALL_NAME } from '../../src/cli/starters/pack-package.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { parseCodeBlocks } from '../../test/support/docs/code-blocks.js';
 import { useInstalledPackage } from '../../test/support/installed-package.js';

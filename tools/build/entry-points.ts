@@ -17,7 +17,7 @@ export const WORKER_ENTRIES = [
   'src/features/search/variants/worker.ts',
   'src/features/search/explore/worker.ts',
   'src/run/child.ts',
-  'src/features/shell/live/check-worker.ts',
+  'src/features/courses/live/check-worker.ts',
 ];
 
 /** Those that need little of it. They have their own small bundles, and use no cache, so a simulator can run them. */

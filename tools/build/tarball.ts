@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { packPackage, TARBALL_NAME } from '../../src/features/workers/job/pack-package.js';
+import { packPackage, TARBALL_NAME } from '../../src/cli/starters/pack-package.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 
 /** This script writes the release tarball to the given folder (default: dist/). */

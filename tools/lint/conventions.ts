@@ -221,6 +221,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
     'src/features/workers/job',
     'src/support/source-files.ts',
     'src/cli/starters/starter.ts',
+    'src/cli/starters/pack-package.ts',
     'src/features/clusters/definition/group-schema.ts',
     'src/features/clusters/members/member-files.ts',
     'src/features/clusters/real/built-in-addresses.ts',

@@ -1,6 +1,6 @@
 import { detectLogFormat, LOG_FORMATS } from '../../../src/features/logs/formats/formats.js';
-import { createLogSource } from '../../../src/features/logs/formats/source.js';
 import { historyFromEvents, minimalHeader } from '../../../src/history/io/hand-written.js';
+import { createLogSource } from '../../../src/history/logs/source.js';
 import { runChecker } from '../../core/run-checker.js';
 import { linearizability } from './checker.js';
 

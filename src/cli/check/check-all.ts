@@ -6,9 +6,8 @@ import { UsageError } from '../../app/usage-error.js';
 import { userErrorMessage } from '../../app/user-errors.js';
 import { areSubmissions, checkSubmissions } from '../../features/courses/command/check-submissions.js';
 import { printPatternAdvice } from '../../features/courses/command/pattern-advice.js';
-import { writeCertificate } from '../../features/logs/certificate-file.js';
-import { AbortedRunError } from '../../features/logs/formats/store.js';
 import type { History } from '../../history/history.js';
+import { AbortedRunError } from '../../history/logs/store.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
 import type { Report } from '../../report/report.js';
 import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
@@ -19,6 +18,7 @@ import { handleCliError } from '../error-handler.js';
 import { misappliedBankFlags, printImportWarnings, startTimeBudget, warnIgnoredFlags } from '../flags/check-flags.js';
 import { type CheckCommandFlags, type CheckInput, resolveCheckInputs } from '../flags/check-inputs.js';
 import { openReports } from '../output/report-files.js';
+import { writeCertificate } from './certificate-file.js';
 
 /** Checks every input, prints the results and writes the requested files. Returns the exit code. */
 export function checkAllInputs(

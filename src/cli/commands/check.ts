@@ -1,7 +1,7 @@
 import { Option } from 'commander';
 import { SELECTABLE_LEVELS } from '../../../checkers/serializability/levels.js';
+import { MODEL_NAMES } from '../../app/model-names.js';
 import { LOG_FORMATS } from '../../features/logs/formats/formats.js';
-import { MODEL_NAMES } from '../../features/logs/models/model-names.js';
 import { checkAllInputs } from '../check/check-all.js';
 import type { AddCommand } from '../command.js';
 import { addCheckCommandFlags, type CheckCommandFlags, parseCheckCommandFlags } from '../flags/check-inputs.js';

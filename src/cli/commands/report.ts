@@ -10,7 +10,6 @@ import { ensureOutputFile } from '../../app/reports/output-kinds.js';
 import { writeOutputFile } from '../../app/reports/output-paths.js';
 import { UsageError } from '../../app/usage-error.js';
 import { areSubmissions } from '../../features/courses/command/check-submissions.js';
-import { writeCertificate } from '../../features/logs/certificate-file.js';
 import { rememberHistorySecrets } from '../../history/output-masking.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { findFirstDifference } from '../../report/first-difference.js';
@@ -18,6 +17,7 @@ import { formatHistoryDifference, renderDifferencePage } from '../../report/html
 import { numberViolations } from '../../report/violations.js';
 import type { CheckOverrides } from '../../run/check-run.js';
 import { pluralize } from '../../support/pluralize.js';
+import { writeCertificate } from '../check/certificate-file.js';
 import { checkAllInputs, checkInput } from '../check/check-all.js';
 import type { AddCommand } from '../command.js';
 import type { CliConsole } from '../console.js';

@@ -3,10 +3,10 @@ import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.
 import { parseEventRange, parseIntegerFlag } from '../../app/options/numbers.js';
 import { readNodeLogs } from '../../app/reports/node-logs.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
-import { computeNodeCounters } from '../../features/bench/counters/node-counters.js';
-import { formatNodeCounters } from '../../features/bench/counters/table.js';
 import { CLIENTS_LANE } from '../../features/clusters/report/exchange-text.js';
 import { readTraffic } from '../../features/clusters/report/run-traffic.js';
+import { computeNodeCounters } from '../../features/courses/counters/node-counters.js';
+import { formatNodeCounters } from '../../features/courses/counters/table.js';
 import type { History } from '../../history/history.js';
 import { listServers } from '../../history/member-lists.js';
 import { rememberHistorySecrets } from '../../history/output-masking.js';

@@ -10,9 +10,9 @@ import {
   wantsAssignmentOutput,
 } from '../../features/courses/command/read-output.js';
 import { INPUT_CONFIG_HELP, SETS_OPTION } from '../../features/courses/inputs/input-settings.js';
-import { findLogs } from '../../features/logs/formats/store.js';
 import type { History } from '../../history/history.js';
 import { HistoryError } from '../../history/io/errors.js';
+import { findLogs } from '../../history/logs/store.js';
 import type { Report } from '../../report/report.js';
 import type { CheckOverrides } from '../../run/check-run.js';
 import { isSystemPath } from '../../scenario/system-file/load.js';

@@ -1,8 +1,8 @@
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { EXAMPLE_LEFTOVERS, TARBALL_NAME } from '../../features/workers/job/pack-package.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
+import { EXAMPLE_LEFTOVERS, TARBALL_NAME } from './pack-package.js';
 
 /** What `init` writes and prints. */
 export interface Starter {

@@ -2,10 +2,10 @@ import { join } from 'node:path';
 import { UsageError } from '../../app/usage-error.js';
 import { BANK_SYSTEMS } from '../../banks/registry.js';
 import { exampleNameOf } from '../../features/maelstrom/starter.js';
-import { packPackage } from '../../features/workers/job/pack-package.js';
 import { quoteShellWord } from '../../report/escape.js';
 import { OLDEST_NODE_RELEASE } from '../../support/package-root.js';
 import { type ExampleNode, formatNodeFlags } from './example-node.js';
+import { packPackage } from './pack-package.js';
 import { readExample, readExampleFolder, readIfPresent, type StarterTexts, TARBALL_PATH } from './starter.js';
 
 /** An .mts file is an ES module whatever package.json says, and is imported by the name of its .mjs file. */

@@ -1,6 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { LEVEL_ALIASES, levelImplies } from '../../../checkers/serializability/levels.js';
 import { EXIT } from '../../app/exit-code.js';
+import { importOptionsOf } from '../../app/import-options.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import type { AddCommand } from '../../cli/command.js';
 import type { CliConsole } from '../../cli/console.js';
@@ -22,7 +23,6 @@ import { escapeTerminal } from '../../report/escape.js';
 import { decodeText } from '../../support/plain-text.js';
 import { pluralize } from '../../support/pluralize.js';
 import { LOG_FORMATS, readLog } from './formats/formats.js';
-import { importOptionsOf } from './import-options.js';
 import { VERIFICATION_TIMED_OUT } from './verify/exhaustive.js';
 import { findLinearizationFlaw } from './verify/linearization/verify.js';
 import { findCertificateFlaw } from './verify/verify.js';

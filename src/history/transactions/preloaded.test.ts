@@ -1,5 +1,5 @@
 import { readJepsen } from '../../features/logs/formats/jepsen/read.js';
-import { createLogSource } from '../../features/logs/formats/source.js';
+import { createLogSource } from '../logs/source.js';
 import { transactionsOf } from './from-history.js';
 import type { Transactions } from './model.js';
 import { assumePreloaded } from './preloaded.js';

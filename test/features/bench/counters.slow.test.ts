@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SYSTEMS } from '../../../src/banks/registry.js';
-import type { NodeCounters } from '../../../src/features/bench/counters/node-counters.js';
+import type { NodeCounters } from '../../../src/features/courses/counters/node-counters.js';
 import { discardPooledProcesses } from '../../../src/features/simulators/lockstep/pool.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { PYTHON, testWithLanguages } from '../../support/examples/languages.js';

@@ -7,8 +7,8 @@ import { AssignmentInputError, type DeploymentSetup } from '../../../src/feature
 import type { PromptAction } from '../../../src/features/courses/course/prompt.js';
 import { createCommandOutput } from '../../../src/features/courses/inputs/command-output.js';
 import { assignmentStep } from '../../../src/features/courses/inputs/input-scenario.js';
-import { openLiveRun } from '../../../src/features/shell/live/live-run.js';
-import { parseLiveScenario } from '../../../src/features/shell/live/live-scenario.js';
+import { openLiveRun } from '../../../src/features/courses/live/live-run.js';
+import { parseLiveScenario } from '../../../src/features/courses/live/live-scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 
 const out = mkdtempSync(join(tmpdir(), 'assignment-prompts-'));

@@ -4,10 +4,10 @@ import { dirname, join } from 'node:path';
 import { runChecker } from '../../../checkers/core/run-checker.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import { readJepsen } from '../../../src/features/logs/formats/jepsen/read.js';
-import { createLogSource } from '../../../src/features/logs/formats/source.js';
 import { adaptCustomModel } from '../../../src/features/logs/models/custom-model.js';
 import type { CustomModel } from '../../../src/features/logs/models/guard-model.js';
 import { minimalHeader } from '../../../src/history/io/hand-written.js';
+import { createLogSource } from '../../../src/history/logs/source.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 

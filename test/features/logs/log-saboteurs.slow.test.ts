@@ -1,8 +1,8 @@
 import { buildHistoryReport, runSelectedChecks } from '../../../src/app/history-report.js';
+import { importOptionsOf } from '../../../src/app/import-options.js';
+import { MODEL_NAMES } from '../../../src/app/model-names.js';
 import { readJepsen } from '../../../src/features/logs/formats/jepsen/read.js';
-import { createLogSource } from '../../../src/features/logs/formats/source.js';
-import { importOptionsOf } from '../../../src/features/logs/import-options.js';
-import { MODEL_NAMES } from '../../../src/features/logs/models/model-names.js';
+import { createLogSource } from '../../../src/history/logs/source.js';
 import { LOG_WORKLOADS } from '../../support/history/log-workloads.js';
 import {
   correctServer,

@@ -1,7 +1,7 @@
 import { runChecker } from '../../../checkers/core/run-checker.js';
 import { linearizability } from '../../../checkers/more/linearizability/checker.js';
 import { detectLogFormat, LOG_FORMATS } from '../../../src/features/logs/formats/formats.js';
-import { createLogSource } from '../../../src/features/logs/formats/source.js';
+import { createLogSource } from '../../../src/history/logs/source.js';
 
 /** One line of a Jepsen log. The value is EDN. */
 export type JepsenEvent = readonly [process: number, type: string, f: string, value: string];

@@ -1,6 +1,6 @@
 import { detectLogFormat, LOG_FORMATS } from '../../../../src/features/logs/formats/formats.js';
-import type { ImportOptions } from '../../../../src/features/logs/formats/options.js';
-import { createLogSource } from '../../../../src/features/logs/formats/source.js';
+import type { ImportOptions } from '../../../../src/history/logs/options.js';
+import { createLogSource } from '../../../../src/history/logs/source.js';
 import { runChecker } from '../../../core/run-checker.js';
 import { linearizability } from '../checker.js';
 

@@ -1,6 +1,6 @@
 import { escapeXml } from '../../../report/escape.js';
-import type { NodeCounters } from '../counters/node-counters.js';
-import { formatNodeCounters } from '../counters/table.js';
+import type { NodeCounters } from '../../courses/counters/node-counters.js';
+import { formatNodeCounters } from '../../courses/counters/table.js';
 
 /** The number of monospace characters that fit in the page's width. */
 const PAGE_COLUMNS = 130;

@@ -9,11 +9,11 @@ import type { LayoutFlags, ProblemOfFile } from '../../../banks/reshard/problem-
 import { DEFAULT_IMBALANCE, DEFAULT_RESHARD_WINDOW } from '../../../banks/system/resharding.js';
 import type { AddCommand } from '../../../cli/command.js';
 import { parseHistory, readHistoryFile } from '../../../history/io/read.js';
+import { isPipe, openLogSource, readLogHead } from '../../../history/logs/source.js';
 import { escapeTerminal } from '../../../report/escape.js';
 import { formatThousands } from '../../../support/pluralize.js';
 import { DEFAULT_INPUT_ITEMS, problemOfInput } from '../../courses/banks/sharded/input-problem.js';
 import { decodeAssignmentText, readTextArgument } from '../../courses/inputs/read-text.js';
-import { isPipe, openLogSource, readLogHead } from '../../logs/formats/source.js';
 import { problemOfHistory } from '../reshard/history-problem.js';
 
 interface Flags {

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError, unknownValueError } from '../../../app/usage-error.js';
+import { packPackage } from '../../../cli/starters/pack-package.js';
 import {
   findSystemName,
   readExampleFolder,
@@ -10,7 +11,6 @@ import {
   WORKFLOW_PATH,
 } from '../../../cli/starters/starter.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
-import { packPackage } from '../../workers/job/pack-package.js';
 
 /** A project in examples/templates, with a package.json and a system.yaml. */
 interface Template {

@@ -8,12 +8,12 @@ import { type CliConsole, contextOf, layoutFor } from '../../../cli/console.js';
 import type { CommandReports } from '../../../cli/output/report-files.js';
 import { escapeTerminalData } from '../../../report/escape.js';
 import { renderTerminalReport } from '../../../report/terminal/terminal-report.js';
-import { RunEndedError } from '../../shell/live/errors.js';
-import { openLiveDeployment } from '../../shell/live/live-deployment.js';
-import { parseLiveScenario } from '../../shell/live/live-scenario.js';
 import type { AssignmentCommand, AssignmentInput } from '../course/assignment.js';
 import { parseInputSettings } from '../inputs/input-settings.js';
 import { STANDARD_INPUT } from '../inputs/read-text.js';
+import { RunEndedError } from '../live/errors.js';
+import { openLiveDeployment } from '../live/live-deployment.js';
+import { parseLiveScenario } from '../live/live-scenario.js';
 import type { GrowingText } from './growing-text.js';
 import { findNewCommands, readPartialInput } from './partial-input.js';
 

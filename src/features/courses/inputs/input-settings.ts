@@ -4,8 +4,8 @@ import { formatOptions } from '../../../app/options/run-request.js';
 import { UsageError } from '../../../app/usage-error.js';
 import type { System } from '../../../banks/system/system.js';
 import { ScenarioError } from '../../../scenario/scenario-error.js';
-import { parseLiveScenario } from '../../shell/live/live-scenario.js';
 import type { InputSettings } from '../course/assignment.js';
+import { parseLiveScenario } from '../live/live-scenario.js';
 
 export const INPUT_CONFIG_HELP =
   'describe the bank that --input is for: clusters, clusterSize, items or initialBalance, as in clusters=5 (repeatable)';

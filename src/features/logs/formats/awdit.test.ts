@@ -1,6 +1,6 @@
 import { formatImportedTransactions } from '../../../../test/support/history/format-transactions.js';
+import { createLogSource } from '../../../history/logs/source.js';
 import { readAwdit } from './awdit.js';
-import { createLogSource } from './source.js';
 
 const awdit = (text: string) => readAwdit(createLogSource(Buffer.from(text), 'log.txt'));
 

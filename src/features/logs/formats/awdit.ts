@@ -1,8 +1,9 @@
 import type { History } from '../../../history/history.js';
+import { LogFormatError } from '../../../history/logs/log-format-error.js';
+import { type LogSource, toHistoryError } from '../../../history/logs/source.js';
 import type { TokenTable } from '../../../history/transactions/tokens.js';
 import { internKey } from '../../../history/transactions/version-table.js';
 import { MAX_NUMBER_DIGITS } from './edn/numbers.js';
-import { LogFormatError } from './log-format-error.js';
 import { readPlume } from './plume.js';
 import { type ScannedInteger, scanIntegerToken, skipLogWhitespace } from './scan-integer.js';
 import {
@@ -13,7 +14,6 @@ import {
   finishSessionLog,
   type SessionLog,
 } from './session-log.js';
-import { type LogSource, toHistoryError } from './source.js';
 import { rejectTruncatedNumber } from './truncated-number.js';
 
 /**

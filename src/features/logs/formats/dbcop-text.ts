@@ -1,8 +1,9 @@
 import type { History } from '../../../history/history.js';
+import { LogFormatError } from '../../../history/logs/log-format-error.js';
+import { type LogSource, toHistoryError } from '../../../history/logs/source.js';
 import { type TokenTable, tokenOf } from '../../../history/transactions/tokens.js';
 import { internKey } from '../../../history/transactions/version-table.js';
 import { MAX_NUMBER_DIGITS } from './edn/numbers.js';
-import { LogFormatError } from './log-format-error.js';
 import {
   addSessionOperation,
   beginSessionTransaction,
@@ -11,7 +12,6 @@ import {
   finishSessionLog,
   type SessionLog,
 } from './session-log.js';
-import { type LogSource, toHistoryError } from './source.js';
 
 /** Whether the start of a log looks like dbcop's text format. */
 export function isDbcopText(head: string): boolean {

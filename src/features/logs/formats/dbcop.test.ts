@@ -1,6 +1,6 @@
 import { formatImportedTransactions } from '../../../../test/support/history/format-transactions.js';
+import { createLogSource } from '../../../history/logs/source.js';
 import { readDbcop } from './dbcop.js';
-import { createLogSource } from './source.js';
 
 const dbcop = (given: unknown) =>
   readDbcop(

@@ -1,4 +1,6 @@
 import type { History } from '../../../history/history.js';
+import { LogFormatError } from '../../../history/logs/log-format-error.js';
+import { type LogSource, toHistoryError } from '../../../history/logs/source.js';
 import { transactionsOf } from '../../../history/transactions/from-history.js';
 import { treatZerosAsInitial } from '../../../history/transactions/initial-values.js';
 import { internKey } from '../../../history/transactions/version-table.js';
@@ -18,7 +20,6 @@ import {
 } from './edn/lexer.js';
 import { ednMapToObject } from './edn/to-js.js';
 import { matchKeyword } from './jepsen/operation-map.js';
-import { LogFormatError } from './log-format-error.js';
 import {
   addSessionOperation,
   beginSessionTransaction,
@@ -27,7 +28,6 @@ import {
   finishSessionLog,
   type SessionLog,
 } from './session-log.js';
-import { type LogSource, toHistoryError } from './source.js';
 
 /**
  * Reads a dbcop log in JSON or in text (see `readDbcopText`). Throws HistoryError.

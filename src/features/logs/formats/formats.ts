@@ -3,19 +3,19 @@ import type { History } from '../../../history/history.js';
 import { addImportWarning } from '../../../history/import-notes.js';
 import { HistoryError } from '../../../history/io/errors.js';
 import { parseHistory, readHistoryFile } from '../../../history/io/read.js';
+import { detectNonLog } from '../../../history/logs/detect-non-log.js';
+import type { ImportOptions } from '../../../history/logs/options.js';
+import { isPipe, type LogSource, openLogSource, readLogHead, toHistoryError } from '../../../history/logs/source.js';
+import { findOneLog } from '../../../history/logs/store.js';
 import { objectLogOf } from '../../../history/object-log.js';
 import { setTransactions, transactionsOf } from '../../../history/transactions/from-history.js';
 import { assumePreloaded } from '../../../history/transactions/preloaded.js';
 import { readAwdit } from './awdit.js';
 import { readDbcop } from './dbcop.js';
 import { isDbcopText } from './dbcop-text.js';
-import { detectNonLog } from './detect-non-log.js';
 import { convertToOperationMaps, isJepsenText } from './jepsen/history-text.js';
 import { readJepsen } from './jepsen/read.js';
-import type { ImportOptions } from './options.js';
 import { readPlume } from './plume.js';
-import { isPipe, type LogSource, openLogSource, readLogHead, toHistoryError } from './source.js';
-import { findOneLog } from './store.js';
 import { rejectTruncatedNumber } from './truncated-number.js';
 
 /** A log format that `check` can read. */

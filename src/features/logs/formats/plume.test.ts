@@ -1,6 +1,6 @@
 import { formatImportedTransactions } from '../../../../test/support/history/format-transactions.js';
+import { createLogSource } from '../../../history/logs/source.js';
 import { readPlume } from './plume.js';
-import { createLogSource } from './source.js';
 
 const plume = (text: string) => readPlume(createLogSource(Buffer.from(text), 'log.txt'));
 

@@ -1,8 +1,9 @@
 import type { History } from '../../../history/history.js';
+import { LogFormatError } from '../../../history/logs/log-format-error.js';
+import { type LogSource, lineNumberAt, toHistoryError } from '../../../history/logs/source.js';
 import { formatToken, type TokenTable } from '../../../history/transactions/tokens.js';
 import { createVersionTable, internKey } from '../../../history/transactions/version-table.js';
 import { MAX_NUMBER_DIGITS } from './edn/numbers.js';
-import { LogFormatError } from './log-format-error.js';
 import { scanIntegerToken, skipLogWhitespace } from './scan-integer.js';
 import {
   addSessionOperation,
@@ -12,7 +13,6 @@ import {
   finishSessionLog,
   type SessionLog,
 } from './session-log.js';
-import { type LogSource, lineNumberAt, toHistoryError } from './source.js';
 
 /**
  * Reads the text format of Plume, PolySI and AWDIT. Each line is `r(key,value,session,transaction)` or `w(...)` with

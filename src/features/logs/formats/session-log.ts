@@ -1,4 +1,6 @@
 import type { History } from '../../../history/history.js';
+import { LogFormatError } from '../../../history/logs/log-format-error.js';
+import { type LogSource, lineNumberAt } from '../../../history/logs/source.js';
 import {
   addDraftRead,
   addDraftWrite,
@@ -21,8 +23,6 @@ import {
   type ImportDescription,
   type ImportedEvents,
 } from './imported-events.js';
-import { LogFormatError } from './log-format-error.js';
-import { type LogSource, lineNumberAt } from './source.js';
 
 /**
  * A log under construction in one of the formats of the research checkers (Plume, AWDIT, dbcop). These list each

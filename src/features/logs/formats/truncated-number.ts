@@ -1,5 +1,5 @@
-import { LogFormatError } from './log-format-error.js';
-import type { LogSource } from './source.js';
+import { LogFormatError } from '../../../history/logs/log-format-error.js';
+import type { LogSource } from '../../../history/logs/source.js';
 
 /**
  * Guards against a text log that was truncated in the middle of a number: `:read 1` may have been `:read 12`. Throws

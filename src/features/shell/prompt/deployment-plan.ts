@@ -8,7 +8,7 @@ import { systemReference } from '../../../run/open-system.js';
 import { ScenarioError } from '../../../scenario/scenario-error.js';
 import type { DeploymentSetup } from '../../courses/course/assignment.js';
 import type { Prompt } from '../../courses/course/prompt.js';
-import { parseLiveScenario } from '../live/live-scenario.js';
+import { parseLiveScenario } from '../../courses/live/live-scenario.js';
 
 export type ShellFlags = ReportFlags & { input?: string };
 

@@ -4,7 +4,7 @@ import { type CliConsole, contextOf } from '../../../cli/console.js';
 import { formatBriefResult, renderTerminalReport } from '../../../report/terminal/terminal-report.js';
 import type { DeploymentSetup } from '../../courses/course/assignment.js';
 import type { InputSet, PromptAction, PromptReader } from '../../courses/course/prompt.js';
-import type { CheckedDeployment } from '../live/live-deployment.js';
+import type { CheckedDeployment } from '../../courses/live/live-deployment.js';
 import { type DeploymentOptions, openShellDeployment, type ShellDeployment } from './deployment.js';
 import { type DeploymentPlan, planDeployment, type ShellFlags, type SystemWithPrompt } from './deployment-plan.js';
 import type { Screen } from './screen.js';

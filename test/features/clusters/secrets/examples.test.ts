@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { EXAMPLE_LEFTOVERS } from '../../../../src/features/workers/job/pack-package.js';
+import { EXAMPLE_LEFTOVERS } from '../../../../src/cli/starters/pack-package.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 
 /** The ways in which the examples' languages and servers listen on every interface. */

@@ -1,6 +1,6 @@
 import { ADMIN_CLIENT, type EventLine, HARNESS } from '../../../../history/event.js';
-import { computeNodeCounters } from '../../../bench/counters/node-counters.js';
-import { formatNodeCounters } from '../../../bench/counters/table.js';
+import { computeNodeCounters } from '../../counters/node-counters.js';
+import { formatNodeCounters } from '../../counters/table.js';
 import type { RecordedEvents } from '../../course/assignment.js';
 
 /** Formats the counters of every node so far, under the names that the assignment gives the nodes. */

@@ -1,4 +1,5 @@
 import { sliceText } from '../../../../history/json/field-scanner.js';
+import { LogFormatError } from '../../../../history/logs/log-format-error.js';
 import {
   type TokenTable,
   tokenOf,
@@ -7,7 +8,6 @@ import {
   type ValueToken,
 } from '../../../../history/transactions/tokens.js';
 import { findUnicodeSpace } from '../../../../support/unicode-spaces.js';
-import { LogFormatError } from '../log-format-error.js';
 import { canonicalEdnNumber, MAX_NUMBER_DIGITS } from './numbers.js';
 import { canonicalEdnCharacter, parseEdnString, parseJsonStringLiteral } from './strings.js';
 

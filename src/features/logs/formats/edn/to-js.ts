@@ -1,5 +1,5 @@
+import { LogFormatError } from '../../../../history/logs/log-format-error.js';
 import { createTokenTable } from '../../../../history/transactions/tokens.js';
-import { LogFormatError } from '../log-format-error.js';
 import {
   createEdnLexer,
   EDN_FORM,

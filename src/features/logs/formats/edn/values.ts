@@ -1,5 +1,5 @@
+import { LogFormatError } from '../../../../history/logs/log-format-error.js';
 import { tokenOfText, tokenText, type ValueToken } from '../../../../history/transactions/tokens.js';
-import { LogFormatError } from '../log-format-error.js';
 import {
   EDN_FORM,
   type EdnLexer,

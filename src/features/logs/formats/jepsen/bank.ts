@@ -1,6 +1,9 @@
 import type { CheckRequest } from '../../../../history/header.js';
 import type { History } from '../../../../history/history.js';
 import { minimalHeader } from '../../../../history/io/hand-written.js';
+import { LogFormatError } from '../../../../history/logs/log-format-error.js';
+import type { JepsenBankOptions } from '../../../../history/logs/options.js';
+import type { LogSource } from '../../../../history/logs/source.js';
 import { setTransactions } from '../../../../history/transactions/from-history.js';
 import { TX_OUTCOME } from '../../../../history/transactions/model.js';
 import { createTokenTable, formatToken, type TokenTable, tokenText } from '../../../../history/transactions/tokens.js';
@@ -18,9 +21,6 @@ import {
 import { canonicalEdnNumber } from '../edn/numbers.js';
 import { ednMapToObject } from '../edn/to-js.js';
 import { assembleImportedHistory, type ImportedEvents } from '../imported-events.js';
-import { LogFormatError } from '../log-format-error.js';
-import type { JepsenBankOptions } from '../options.js';
-import type { LogSource } from '../source.js';
 import { readClientOperations } from './clients.js';
 import { NO_TOKEN, type OperationMap } from './operation-map.js';
 import { countSkippedOperation, reportSkippedOperations, type SkippedOperations } from './skipped-operations.js';

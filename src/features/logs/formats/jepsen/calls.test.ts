@@ -1,6 +1,6 @@
 import { callLogOf } from '../../../../history/call-log.js';
-import type { ImportOptions } from '../options.js';
-import { createLogSource } from '../source.js';
+import type { ImportOptions } from '../../../../history/logs/options.js';
+import { createLogSource } from '../../../../history/logs/source.js';
 import { readJepsen } from './read.js';
 
 function readCalls(text: string, options: ImportOptions) {

@@ -1,10 +1,10 @@
 import { type Call, setCallLog } from '../../../../history/call-log.js';
 import type { History } from '../../../../history/history.js';
+import type { LogSource } from '../../../../history/logs/source.js';
 import { setTransactions } from '../../../../history/transactions/from-history.js';
 import { createTokenTable } from '../../../../history/transactions/tokens.js';
 import { ednMapToObject } from '../edn/to-js.js';
 import { assembleImportedHistory, IMPORTED_KIND } from '../imported-events.js';
-import type { LogSource } from '../source.js';
 import { readClientOperations } from './clients.js';
 import { displayedFields } from './operation-map.js';
 

@@ -1,7 +1,7 @@
 import { formatImportedTransactions } from '../../../../../test/support/history/format-transactions.js';
 import type { History } from '../../../../history/history.js';
 import { importWarningsOf } from '../../../../history/import-notes.js';
-import { createLogSource } from '../source.js';
+import { createLogSource } from '../../../../history/logs/source.js';
 import { readJepsen } from './read.js';
 
 /** Formats one Jepsen operation map. */

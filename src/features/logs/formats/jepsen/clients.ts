@@ -1,3 +1,5 @@
+import { LogFormatError } from '../../../../history/logs/log-format-error.js';
+import { type LogSource, lineNumberAt } from '../../../../history/logs/source.js';
 import { TX_OUTCOME } from '../../../../history/transactions/model.js';
 import { createTokenTable, formatToken, type TokenTable } from '../../../../history/transactions/tokens.js';
 import { createEdnLexer } from '../edn/lexer.js';
@@ -8,8 +10,6 @@ import {
   IMPORTED_KIND,
   type ImportedEvents,
 } from '../imported-events.js';
-import { LogFormatError } from '../log-format-error.js';
-import { type LogSource, lineNumberAt } from '../source.js';
 import { createOperationMap, NO_TOKEN, type OperationMap, readNextOperation } from './operation-map.js';
 
 /** The state of a Jepsen process: its current incarnation, and its current or most recent operation. */

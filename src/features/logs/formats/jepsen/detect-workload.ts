@@ -1,7 +1,7 @@
+import type { LogFormatError } from '../../../../history/logs/log-format-error.js';
+import type { LogSource } from '../../../../history/logs/source.js';
 import { createTokenTable } from '../../../../history/transactions/tokens.js';
 import { createEdnLexer, lexerText } from '../edn/lexer.js';
-import type { LogFormatError } from '../log-format-error.js';
-import type { LogSource } from '../source.js';
 import { bankOperationOf } from './bank.js';
 import { isNonClientOperation } from './clients.js';
 import { isKeyOnlyAt } from './independent-keys.js';

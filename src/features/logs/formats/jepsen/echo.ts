@@ -1,5 +1,5 @@
 import type { History } from '../../../../history/history.js';
-import type { LogSource } from '../source.js';
+import type { LogSource } from '../../../../history/logs/source.js';
 import { readTranslatedLog } from './translated.js';
 
 /** Reads Maelstrom's `echo`. The value of an invoke is the payload, and that of a completion is the whole reply. */

@@ -1,5 +1,5 @@
-import { LogFormatError } from '../log-format-error.js';
-import type { LogSource } from '../source.js';
+import { LogFormatError } from '../../../../history/logs/log-format-error.js';
+import type { LogSource } from '../../../../history/logs/source.js';
 
 const LINE =
   /^(?:.*\bjepsen\.util\s+-\s+)?(\S+)[ \t]+(:?(?:invoke|ok|fail|info))[ \t]+(\S+)[ \t]*((?:[^\t])*)(?:\t(.*))?$/;

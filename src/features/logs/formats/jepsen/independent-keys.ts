@@ -1,7 +1,7 @@
+import type { LogSource } from '../../../../history/logs/source.js';
 import { createTokenTable } from '../../../../history/transactions/tokens.js';
 import { createEdnLexer, type EdnLexer } from '../edn/lexer.js';
 import { IMPORTED_KIND } from '../imported-events.js';
-import type { LogSource } from '../source.js';
 import { isNonClientOperation } from './clients.js';
 import { createOperationMap, functionNameOf, NO_TOKEN, readNextOperation } from './operation-map.js';
 import { isCollectionAt, isNilAt, splitPairAt } from './value-shapes.js';

@@ -1,7 +1,7 @@
 import type { History } from '../../../../history/history.js';
 import { addImportWarning } from '../../../../history/import-notes.js';
+import type { ImportOptions } from '../../../../history/logs/options.js';
 import type { Alternative, Interpretation, StartValue } from '../../../../history/object-log.js';
-import type { ImportOptions } from '../options.js';
 
 /** What an importer recorded about registers, before any assumption. */
 export interface RecordedRegisters<Log, Value> {

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { History } from '../../../../history/history.js';
 import { parseExactInteger, parseExactJson } from '../../../../history/json/exact-json.js';
-import { LogFormatError } from '../log-format-error.js';
-import type { LogSource } from '../source.js';
+import { LogFormatError } from '../../../../history/logs/log-format-error.js';
+import type { LogSource } from '../../../../history/logs/source.js';
 import { type PlainOperation, readTranslatedLog } from './translated.js';
 import { namedWorkloadError } from './unsupported.js';
 

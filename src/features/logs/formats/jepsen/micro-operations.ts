@@ -1,3 +1,4 @@
+import { LogFormatError } from '../../../../history/logs/log-format-error.js';
 import {
   addDraftRead,
   addDraftWrite,
@@ -23,7 +24,6 @@ import {
   unexpectedFormError,
 } from '../edn/lexer.js';
 import { readEdnValue } from '../edn/values.js';
-import { LogFormatError } from '../log-format-error.js';
 import { matchKeyword } from './operation-map.js';
 
 /** The micro-operation functions, as indexes into FUNCTIONS. */

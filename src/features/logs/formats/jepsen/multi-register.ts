@@ -1,8 +1,8 @@
 import { type Call, type CallLog, type RegisterAccess, setCallLog } from '../../../../history/call-log.js';
 import type { History } from '../../../../history/history.js';
+import type { JepsenOptions } from '../../../../history/logs/options.js';
+import type { LogSource } from '../../../../history/logs/source.js';
 import { setTransactions } from '../../../../history/transactions/from-history.js';
-import type { JepsenOptions } from '../options.js';
-import type { LogSource } from '../source.js';
 import { readStartValue } from '../start-value.js';
 import { collectCalls } from './calls.js';
 import { interpretLog } from './interpret.js';

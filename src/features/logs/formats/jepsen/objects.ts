@@ -1,6 +1,9 @@
 import type { CheckRequest } from '../../../../history/header.js';
 import type { History } from '../../../../history/history.js';
 import { addImportWarning, setSkippedWrite } from '../../../../history/import-notes.js';
+import { LogFormatError } from '../../../../history/logs/log-format-error.js';
+import type { ImportOptions, JepsenOptions } from '../../../../history/logs/options.js';
+import { type LogSource, lineNumberAt } from '../../../../history/logs/source.js';
 import {
   createObjectDraft,
   type ObjectEntry,
@@ -26,9 +29,6 @@ import { createEdnLexer, type EdnLexer, enterList, lexerText } from '../edn/lexe
 import { ednMapToObject } from '../edn/to-js.js';
 import { readEdnValue } from '../edn/values.js';
 import { assembleImportedHistory, type ImportedEvents } from '../imported-events.js';
-import { LogFormatError } from '../log-format-error.js';
-import type { ImportOptions, JepsenOptions } from '../options.js';
-import { type LogSource, lineNumberAt } from '../source.js';
 import { quoteStartValue, readStartToken } from '../start-value.js';
 import { type JepsenClient, type OnOperationEnd, readClientOperations, validateSameKey } from './clients.js';
 import { type Argument, hasIndependentKeys, isKeyOnlyAt } from './independent-keys.js';

@@ -1,3 +1,4 @@
+import { LogFormatError } from '../../../../history/logs/log-format-error.js';
 import { formatToken, type TokenTable } from '../../../../history/transactions/tokens.js';
 import {
   EDN_FORM,
@@ -13,7 +14,6 @@ import {
   unexpectedFormError,
 } from '../edn/lexer.js';
 import { readEdnValue } from '../edn/values.js';
-import { LogFormatError } from '../log-format-error.js';
 
 /** The fields of one Jepsen operation map. One instance is reused for the whole log. */
 export interface OperationMap {

@@ -1,8 +1,8 @@
 import { formatImportedTransactions } from '../../../../../test/support/history/format-transactions.js';
 import { importWarningsOf } from '../../../../history/import-notes.js';
+import { createLogSource } from '../../../../history/logs/source.js';
 import { transactionsOf } from '../../../../history/transactions/from-history.js';
 import { ednToJs } from '../edn/to-js.js';
-import { createLogSource } from '../source.js';
 import { readJepsen } from './read.js';
 
 const edn = (text: string) => readJepsen(createLogSource(Buffer.from(text), 'log.edn'), false, { preloaded: false });

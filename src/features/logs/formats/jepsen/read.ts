@@ -1,11 +1,11 @@
 import type { History } from '../../../../history/history.js';
+import type { JepsenOptions } from '../../../../history/logs/options.js';
+import { type LogSource, toHistoryError } from '../../../../history/logs/source.js';
 import { type NemesisEntry, setNemesisLog } from '../../../../history/nemesis-log.js';
 import { createTokenTable } from '../../../../history/transactions/tokens.js';
 import { findFirstIndex } from '../../../../support/numbers.js';
 import { createEdnLexer } from '../edn/lexer.js';
 import { ednMapToObject } from '../edn/to-js.js';
-import type { JepsenOptions } from '../options.js';
-import { type LogSource, toHistoryError } from '../source.js';
 import { isNemesis } from './clients.js';
 import { chooseWorkload } from './detect-workload.js';
 import { createOperationMap, functionNameOf, readNextOperation } from './operation-map.js';

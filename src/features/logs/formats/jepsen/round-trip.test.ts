@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { formatImportedTransactions } from '../../../../../test/support/history/format-transactions.js';
 import { minimalHeader } from '../../../../history/io/hand-written.js';
 import { parseHistory } from '../../../../history/io/read.js';
-import { createLogSource } from '../source.js';
+import { createLogSource } from '../../../../history/logs/source.js';
 import { readJepsen } from './read.js';
 
 // The same transactions must import identically from every notation.

@@ -1,5 +1,7 @@
 import type { History } from '../../../../history/history.js';
 import { addImportWarning } from '../../../../history/import-notes.js';
+import type { ImportOptions } from '../../../../history/logs/options.js';
+import type { LogSource } from '../../../../history/logs/source.js';
 import { createTransactionsDraft } from '../../../../history/transactions/draft.js';
 import { setTransactions } from '../../../../history/transactions/from-history.js';
 import { type TokenTable, tokenText, type ValueToken } from '../../../../history/transactions/tokens.js';
@@ -8,8 +10,6 @@ import { createEdnLexer, type EdnLexer } from '../edn/lexer.js';
 import { ednMapToObject } from '../edn/to-js.js';
 import { readEdnValue } from '../edn/values.js';
 import { assembleImportedHistory } from '../imported-events.js';
-import type { ImportOptions } from '../options.js';
-import type { LogSource } from '../source.js';
 import { readClientOperations } from './clients.js';
 import { type Argument, hasIndependentKeys } from './independent-keys.js';
 import { displayedFields, functionNameOf, NO_TOKEN, type OperationMap } from './operation-map.js';

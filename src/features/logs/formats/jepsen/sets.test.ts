@@ -1,7 +1,7 @@
 import { runChecker } from '../../../../../checkers/core/run-checker.js';
 import { serializability } from '../../../../../checkers/serializability/checker.js';
 import { formatImportedTransactions } from '../../../../../test/support/history/format-transactions.js';
-import { createLogSource } from '../source.js';
+import { createLogSource } from '../../../../history/logs/source.js';
 import { readJepsen } from './read.js';
 
 const op = (process: number, type: string, f: string, value = 'nil') =>

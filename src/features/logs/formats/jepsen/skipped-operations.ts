@@ -1,7 +1,7 @@
 import type { History } from '../../../../history/history.js';
 import { addImportWarning, setRuledOutVerdicts, setSkippedWrite } from '../../../../history/import-notes.js';
+import { type LogSource, lineNumberAt } from '../../../../history/logs/source.js';
 import { formatToken, type TokenTable } from '../../../../history/transactions/tokens.js';
-import { type LogSource, lineNumberAt } from '../source.js';
 import { NO_TOKEN, type OperationMap } from './operation-map.js';
 
 /**

@@ -1,6 +1,9 @@
 import type { CheckRequest } from '../../../../history/header.js';
 import type { History } from '../../../../history/history.js';
 import { setImportWarnings } from '../../../../history/import-notes.js';
+import { LogFormatError } from '../../../../history/logs/log-format-error.js';
+import type { ImportOptions } from '../../../../history/logs/options.js';
+import { type LogSource, lineNumberAt } from '../../../../history/logs/source.js';
 import {
   beginTransaction,
   createTransactionsDraft,
@@ -16,9 +19,6 @@ import type { TokenTable } from '../../../../history/transactions/tokens.js';
 import { createEdnLexer, type EdnLexer } from '../edn/lexer.js';
 import { ednMapToObject } from '../edn/to-js.js';
 import { assembleImportedHistory, type ImportedEvents } from '../imported-events.js';
-import { LogFormatError } from '../log-format-error.js';
-import type { ImportOptions } from '../options.js';
-import { type LogSource, lineNumberAt } from '../source.js';
 import {
   formatProcess,
   type InvokePresence,

@@ -1,10 +1,10 @@
 import type { History } from '../../../../history/history.js';
+import type { LogSource } from '../../../../history/logs/source.js';
 import { setTransactions } from '../../../../history/transactions/from-history.js';
 import { TX_OUTCOME } from '../../../../history/transactions/model.js';
 import { createTokenTable } from '../../../../history/transactions/tokens.js';
 import { ednMapToObject } from '../edn/to-js.js';
 import { assembleImportedHistory } from '../imported-events.js';
-import type { LogSource } from '../source.js';
 import { readClientOperations } from './clients.js';
 import { displayedFields, functionNameOf, type OperationMap } from './operation-map.js';
 import { countSkippedOperation, reportSkippedOperations, type SkippedOperations } from './skipped-operations.js';

@@ -1,5 +1,5 @@
+import { LogFormatError } from '../../../../history/logs/log-format-error.js';
 import type { TokenTable, ValueToken } from '../../../../history/transactions/tokens.js';
-import { LogFormatError } from '../log-format-error.js';
 import { functionNameOf } from './operation-map.js';
 import { formatOperationFunction } from './skipped-operations.js';
 

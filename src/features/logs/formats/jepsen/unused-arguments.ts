@@ -1,7 +1,7 @@
+import { LogFormatError } from '../../../../history/logs/log-format-error.js';
 import { formatToken, type ValueToken } from '../../../../history/transactions/tokens.js';
 import type { EdnLexer } from '../edn/lexer.js';
 import { readEdnValue } from '../edn/values.js';
-import { LogFormatError } from '../log-format-error.js';
 import type { JepsenClient } from './clients.js';
 import { functionNameOf, NO_TOKEN } from './operation-map.js';
 import { splitPairAt } from './value-shapes.js';

@@ -1,6 +1,6 @@
 import type { History } from '../../../../history/history.js';
-import type { JepsenOptions } from '../options.js';
-import type { LogSource } from '../source.js';
+import type { JepsenOptions } from '../../../../history/logs/options.js';
+import type { LogSource } from '../../../../history/logs/source.js';
 import { readJepsenBank } from './bank.js';
 import { readJepsenCalls } from './calls.js';
 import { readJepsenEcho } from './echo.js';

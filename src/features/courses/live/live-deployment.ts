@@ -9,9 +9,9 @@ import type { EventLine } from '../../../history/event.js';
 import type { History } from '../../../history/history.js';
 import type { Report } from '../../../report/report.js';
 import type { ScenarioRunOptions } from '../../../run/run-options.js';
-import type { AssignmentCommand, DeploymentSetup } from '../../courses/course/assignment.js';
-import { createCommandOutput } from '../../courses/inputs/command-output.js';
-import { assignmentStep } from '../../courses/inputs/input-scenario.js';
+import type { AssignmentCommand, DeploymentSetup } from '../course/assignment.js';
+import { createCommandOutput } from '../inputs/command-output.js';
+import { assignmentStep } from '../inputs/input-scenario.js';
 import { type LiveRun, openLiveRun } from './live-run.js';
 import type { StepDocument } from './live-scenario.js';
 

@@ -1,12 +1,12 @@
 import { countAsPassIfHeld } from '../../../checkers/core/exercise/hazards.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import { writeOutputFile } from '../../app/reports/output-paths.js';
-import type { CliConsole } from '../../cli/console.js';
 import type { CertificateFile, LogAssumptions } from '../../history/certificate.js';
 import { digestCalls } from '../../history/digest-calls.js';
 import type { History } from '../../history/history.js';
 import { digestTransactions } from '../../history/transactions/digest.js';
 import { transactionsOf } from '../../history/transactions/from-history.js';
+import type { CliConsole } from '../console.js';
 
 /**
  * Writes the first certificate among the verdicts as one line of JSON, and prints a confirmation on stderr. Throws

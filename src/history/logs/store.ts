@@ -1,6 +1,6 @@
 import { existsSync, lstatSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { HistoryError } from '../../../history/io/errors.js';
+import { HistoryError } from '../io/errors.js';
 
 /** The files that hold the history of a run, best first. */
 const HISTORY_FILES = ['history.jsonl', 'history.edn', 'history.json', 'history.txt'].flatMap((name) => [

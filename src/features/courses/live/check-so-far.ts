@@ -61,7 +61,7 @@ function describeAsUnfinished(check: Verdict): Verdict {
  */
 export async function checkSoFarInWorker(request: CheckSoFarRequest, signal?: AbortSignal): Promise<ChecksSoFar> {
   const workerData = { ...request, scenario: toPortableScenario(request.scenario) };
-  const worker = new Worker(compiledEntry('src/features/shell/live/check-worker.ts'), { workerData });
+  const worker = new Worker(compiledEntry('src/features/courses/live/check-worker.ts'), { workerData });
   try {
     const [checked] = await once(worker, 'message', { signal });
     return checked;

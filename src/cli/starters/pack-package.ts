@@ -3,8 +3,8 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { UsageError } from '../../../app/usage-error.js';
-import { PACKAGE_ROOT, VERSION } from '../../../support/package-root.js';
+import { UsageError } from '../../app/usage-error.js';
+import { PACKAGE_ROOT, VERSION } from '../../support/package-root.js';
 
 export const TARBALL_NAME = `touchstone-${VERSION}.tgz`;
 

@@ -1,5 +1,5 @@
-import { OBJECT_MODELS } from '../../../../checkers/more/linearizability/checker.js';
-import type { CheckRequest } from '../../../history/header.js';
+import { OBJECT_MODELS } from '../../checkers/more/linearizability/checker.js';
+import type { CheckRequest } from '../history/header.js';
 
 /** What a value of `--model` selects. */
 export interface NamedModel {

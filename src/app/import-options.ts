@@ -1,9 +1,9 @@
-import { UsageError, unknownValueError } from '../../app/usage-error.js';
-import { createTokenTable } from '../../history/transactions/tokens.js';
-import { LogFormatError } from './formats/log-format-error.js';
-import { type ImportOptions, NIL_READS, type NilReads } from './formats/options.js';
-import { readStartToken } from './formats/start-value.js';
-import { findNamedModel } from './models/model-names.js';
+import { readStartToken } from '../features/logs/formats/start-value.js';
+import { LogFormatError } from '../history/logs/log-format-error.js';
+import { type ImportOptions, NIL_READS, type NilReads } from '../history/logs/options.js';
+import { createTokenTable } from '../history/transactions/tokens.js';
+import { findNamedModel } from './model-names.js';
+import { UsageError, unknownValueError } from './usage-error.js';
 
 /** What the user said about a log, through flags or library options. */
 export interface LogSettings {

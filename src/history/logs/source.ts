@@ -1,9 +1,9 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
-import { decodeLog } from '../../../history/io/decode-log.js';
-import { HistoryError } from '../../../history/io/errors.js';
-import { gunzipHistory, isGzip } from '../../../history/io/gzip.js';
-import { decodeLossily } from '../../../support/plain-text.js';
-import { formatByteLimit, readBounded } from '../../../support/read-bounded.js';
+import { decodeLossily } from '../../support/plain-text.js';
+import { formatByteLimit, readBounded } from '../../support/read-bounded.js';
+import { decodeLog } from '../io/decode-log.js';
+import { HistoryError } from '../io/errors.js';
+import { gunzipHistory, isGzip } from '../io/gzip.js';
 import { LogFormatError } from './log-format-error.js';
 
 /** A log loaded into memory. `bytes[size]` is 0, a sentinel that stops every scanning loop. */
