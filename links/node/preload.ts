@@ -5,7 +5,7 @@
 
 import { resolve } from 'node:path';
 import type { ProgramLaunch } from '../../src/features/simulators/lockstep/hosted/link-api.js';
-import { parseRunnerCommand, RUNNER_VARIABLE } from '../../src/features/simulators/lockstep/runner-command.js';
+import { parseRunnerCommand, RUNNER_VARIABLE } from '../../src/support/typescript/runner-command.js';
 import { PROCESS_LAUNCH } from './incarnation.js';
 import { serveSimulator } from './serve.js';
 

@@ -2,17 +2,17 @@
 import Module from 'node:module';
 import { basename } from 'node:path';
 import {
-  REPLACED_MODULE,
-  RUNNER_VARIABLE,
-  type TypeScriptRunner,
-} from '../../src/features/simulators/lockstep/runner-command.js';
-import {
   type CompiledFile,
   mapStackTrace,
   openRunnerCompiler,
   type RunnerCompiler,
 } from '../../src/support/typescript/compiler.js';
 import type { ModuleFormat } from '../../src/support/typescript/project.js';
+import {
+  REPLACED_MODULE,
+  RUNNER_VARIABLE,
+  type TypeScriptRunner,
+} from '../../src/support/typescript/runner-command.js';
 import { incarnation, refuse, requireOwnProcess } from './incarnation.js';
 
 let adopted: string | undefined;

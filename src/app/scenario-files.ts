@@ -4,10 +4,10 @@ import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:pat
 import { globSync } from 'tinyglobby';
 import { SYSTEMS } from '../banks/registry.js';
 import type { System } from '../banks/system/system.js';
-import { formatScenarioYaml } from '../features/search/shrink/yaml-writer.js';
 import { searchHostOf } from '../run/host-traits.js';
 import { systemReference } from '../run/open-system.js';
 import type { Scenario } from '../scenario/scenario.js';
+import { formatScenarioYaml } from '../scenario/yaml/writer.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
 import { createOutputDirectory, writeOutputFile } from './reports/output-paths.js';
 import { UsageError, unknownValueError } from './usage-error.js';

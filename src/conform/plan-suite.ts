@@ -13,9 +13,9 @@ import { type DerivationOptions, saveDerivedSuite } from '../features/services/c
 import { nameTrialSubject } from '../features/services/model/trials.js';
 import { countRealTimeJobs } from '../features/services/perform/sessions/shared-run.js';
 import type { DerivedSuite } from '../features/services/suite/suite.js';
-import { withAllCores } from '../features/simulators/native/shared-core.js';
 import { usesStdio } from '../hosts/node-api/transport.js';
 import type { Scenario } from '../scenario/scenario.js';
+import { withAllCores } from '../support/shared-core.js';
 import { type Baseline, readBaseline } from './baseline/baseline-file.js';
 import { planRequirements } from './plan-requirements.js';
 import { scenarioNameOf } from './report/conformance-run.js';

@@ -1,10 +1,9 @@
 import { createHash } from 'node:crypto';
-import { splitHistoryLines, withoutMachineDetails } from '../features/search/explore/comparable-lines.js';
-import { MAX_SEEDS_PER_FINDING } from '../features/search/explore/tally.js';
 import { isHostingEnabled } from '../features/simulators/lockstep/hosted/hosting.js';
 import { discardPooledProcesses } from '../features/simulators/lockstep/pool.js';
 import type { TraceDifference } from '../features/simulators/native/call-trace.js';
 import { chooseAdapterSimulator, hasNativeNodes } from '../features/simulators/native/native-nodes.js';
+import { splitHistoryLines, withoutMachineDetails } from '../history/comparable-lines.js';
 import type { Header } from '../history/header.js';
 import { memorySink } from '../history/io/recorder/sinks.js';
 import type { RecordedSimulation } from '../run/run-options.js';
@@ -177,3 +176,5 @@ function parseEvent(line: string | undefined): { i: number; t: number; node?: st
   const parsed = line === undefined ? {} : JSON.parse(line);
   return typeof parsed.i === 'number' ? [parsed] : [];
 }
+
+export const MAX_SEEDS_PER_FINDING = 3;

@@ -1,6 +1,6 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
-import { findUpward } from '../features/simulators/lockstep/runner-command.js';
+import { findUpward } from '../support/package-root.js';
 
 /** Rewrites the paths in `folder`, or in the repository around it, as relative to `folder`, so that all checkouts agree. */
 export function withRelativePaths(text: string, folder: string): string {

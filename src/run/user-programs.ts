@@ -1,8 +1,8 @@
 import { nodeArgvOf } from '../features/simulators/lockstep/hosted/node-script.js';
-import { parseGoRunCommand } from '../features/simulators/lockstep/wasi/go-command.js';
 import { hasNativeNodes } from '../features/simulators/native/native-nodes.js';
 import { usesStdio } from '../hosts/node-api/transport.js';
 import { isPeer, type Scenario } from '../scenario/scenario.js';
+import { parseGoRunCommand } from '../support/go-command.js';
 
 /** Returns the commands that the scenario's nodes and clients run. It is empty if all of them are built in. */
 export function userCommandsOf({ nodes, client }: Pick<Scenario, 'nodes' | 'client'>): string[][] {

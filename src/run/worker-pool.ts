@@ -4,19 +4,18 @@ import { once } from 'node:events';
 import { closeSync, fstatSync, openSync, writeSync } from 'node:fs';
 import { availableParallelism, devNull, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { NODE_LINK_FLAGS } from '../features/simulators/lockstep/environment.js';
-import { createHangDetector, HANG_CHECK_MS, sampleProcessTree } from '../features/simulators/lockstep/hang-detector.js';
-import { stepLimitSeconds } from '../features/simulators/lockstep/link-process.js';
-import { withAllCores } from '../features/simulators/native/shared-core.js';
+import { stepLimitSeconds } from '../hosts/sim/step-limit.js';
 import { stopSimulationsWhen } from '../run/simulation-watch.js';
 import { type Activity, beginActivity, observeActivities, setActivityDetail } from '../support/activity.js';
 import { shareCommandCache } from '../support/command-cache.js';
+import { createHangDetector, HANG_CHECK_MS, sampleProcessTree } from '../support/hang-detector.js';
 import { compiledEntry } from '../support/package-root.js';
 import { guardGroup, releaseGroup } from '../support/process-groups.js';
 import { addSecrets, listSecrets, type Secret } from '../support/redact.js';
 import { addSeenSecret, type SeenSecret, takeSeenSecrets } from '../support/seen-secrets.js';
+import { withAllCores } from '../support/shared-core.js';
 import { openUnnamedFile } from '../support/unnamed-file.js';
-import { SIMULATION_V8_FLAGS } from '../support/v8-flags.js';
+import { NODE_LINK_FLAGS, SIMULATION_V8_FLAGS } from '../support/v8-flags.js';
 
 /**
  * A task with a `hosting` field asks for its Node.js programs to be hosted in the worker. Such a program may hang, crash the

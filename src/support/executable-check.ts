@@ -1,6 +1,6 @@
 import { accessSync, closeSync, constants, existsSync, openSync, readSync, statSync } from 'node:fs';
 import { basename, delimiter, extname, join, resolve } from 'node:path';
-import { parseRunnerCommand } from '../features/simulators/lockstep/runner-command.js';
+import { parseRunnerCommand } from './typescript/runner-command.js';
 
 /**
  * Explains why the OS could not execute a program, given as a path or as a name on PATH. The result completes a sentence

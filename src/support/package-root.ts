@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** The directory that holds package.json and specs/, whether this file runs from src/ or from dist/. */
@@ -32,3 +32,9 @@ export function findFolderContaining(entry: string, folder: string): string | un
 
 /** As in `engines` of package.json, which npm does not enforce. */
 export const OLDEST_NODE_RELEASE = 26;
+
+/** Returns the closest path that ends in `entry`, from the folder `start` upward. */
+export function findUpward(entry: string, start = '.'): string | undefined {
+  const folder = findFolderContaining(entry, resolve(start));
+  return folder && join(folder, entry);
+}

@@ -1,7 +1,7 @@
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join, relative, resolve } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { findUpward } from '../features/simulators/lockstep/runner-command.js';
+import { findUpward } from './package-root.js';
 import { openTypeScriptProject, type TypeScriptProject } from './typescript/project.js';
 import { isTypeScriptFile } from './typescript/user-modules.js';
 

@@ -31,3 +31,6 @@ export function tuneForLongSuite(): void {
   for (const flag of [...COMMON_FLAGS, '--heap-growing-percent=300', '--no-parallel-scavenge'])
     setFlagsFromString(flag);
 }
+
+/** The flags without which Node.js cannot load the link. */
+export const NODE_LINK_FLAGS = ['--experimental-vm-modules', '--experimental-import-meta-resolve'];

@@ -5,11 +5,11 @@
 
 import { UNKNOWN_FIELD } from '../../src/banks/system/peers.js';
 import { requirementsOf } from '../../src/banks/system/requirements.js';
-import { formatScenarioYaml } from '../../src/features/search/shrink/yaml-writer.js';
 import { ERROR_CODES } from '../../src/history/error-codes.js';
 import { holdersOf } from '../../src/history/groups.js';
 import { createRunPlacement } from '../../src/run/clients/placement.js';
 import { startCoroutine } from '../../src/run/clients/session.js';
+import { formatScenarioYaml } from '../../src/scenario/yaml/writer.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { expectCodes, listInvalidSteps } from './invalid-requests.js';
 import type { Call, EdgeProfile, Fields } from './profile.js';

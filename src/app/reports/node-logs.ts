@@ -1,12 +1,12 @@
 import { lstatSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { KEPT_MEMBERS_FOLDER, listMemberFiles } from '../../features/clusters/members/member-files.js';
-import { splitStamp } from '../../features/simulators/lockstep/stamped-log.js';
 import { ID_PATTERN } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import { listAllMembers } from '../../history/member-lists.js';
 import { MAX_LOG_BYTES } from '../../hosts/process/bounded-log.js';
 import { lineTimesPath, parseLineTimes } from '../../hosts/process/line-times.js';
+import { splitStamp } from '../../hosts/sim/stamped-log.js';
 import type { NodeLog } from '../../report/node-log.js';
 import type { RunResult } from '../../run/result.js';
 

@@ -1,11 +1,11 @@
 import { setImmediate } from 'node:timers/promises';
 import type { RunCoverage } from '../../conform/report/conformance-run.js';
 import { occupiesFixedPorts } from '../../features/clusters/setup/proxy-use.js';
-import type { EarlyStop } from '../../features/search/explore/try-seeds.js';
 import { canShareMembers, type SessionPool } from '../../features/services/perform/sessions/session-pool.js';
 import type { History } from '../../history/history.js';
 import { readHistoryFile } from '../../history/io/read.js';
 import type { Report } from '../../report/report.js';
+import type { EarlyStop } from '../../run/early-stop.js';
 import { type AppContext, withSignal } from '../context.js';
 import { EXIT, exitCodeOf } from '../exit-code.js';
 import { type RunRequest, withoutAddedChecks } from '../options/run-request.js';

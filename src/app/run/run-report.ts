@@ -7,7 +7,6 @@ import { explainCertificateDate } from '../../features/clusters/supervision/cert
 import { findUntrustedSettings } from '../../features/clusters/supervision/foreign-config.js';
 import { comparedValuesOf } from '../../features/courses/program/output-notes.js';
 import { addUnmatchedPatterns } from '../../features/courses/program/unmatched-patterns.js';
-import { formatFlow } from '../../features/search/shrink/yaml-writer.js';
 import { explainServerErrors } from '../../features/services/report/server-errors.js';
 import { traitsOf } from '../../history/traits.js';
 import { explainChecks } from '../../report/explanation/explain.js';
@@ -16,6 +15,7 @@ import { systemReference } from '../../run/open-system.js';
 import type { RunResult } from '../../run/result.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { locateObligations } from '../../scenario/source-lines.js';
+import { formatFlow } from '../../scenario/yaml/writer.js';
 import { formatOptions } from '../options/run-request.js';
 import { nodeLogsOfRun } from '../reports/node-logs.js';
 

@@ -1,7 +1,7 @@
 import type { RunCoverage } from '../../conform/report/conformance-run.js';
-import { type EarlyStop, findEarlyStop } from '../../features/search/explore/try-seeds.js';
 import type { History } from '../../history/history.js';
 import type { Report } from '../../report/report.js';
+import { type EarlyStop, findEarlyStop } from '../../run/early-stop.js';
 import type { RunResult } from '../../run/result.js';
 import type { AppContext } from '../context.js';
 import type { RunRequest } from '../options/run-request.js';

@@ -1,4 +1,4 @@
-import { createStampedLog } from '../../features/simulators/lockstep/stamped-log.js';
+import { createStampedLog } from '../sim/stamped-log.js';
 import { createLogCursor, MAX_LOG_BYTES } from './bounded-log.js';
 
 test('a cursor returns each line once, even after the log has lost its middle', () => {

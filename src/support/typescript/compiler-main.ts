@@ -7,10 +7,10 @@ import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type * as Esbuild from 'esbuild';
-import type { TypeScriptRunner } from '../../features/simulators/lockstep/runner-command.js';
 import { pruneCache } from '../user-cache.js';
 import { type CompileResult, openRunnerCompiler, runnerFormatOf } from './compiler.js';
 import type { ModuleFormat } from './project.js';
+import type { TypeScriptRunner } from './runner-command.js';
 import { isTypeScriptFile } from './user-modules.js';
 
 const MAX_CACHED_FILES = 5000;

@@ -3,9 +3,9 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createRequire, SourceMap } from 'node:module';
 import { join } from 'node:path';
-import type { TypeScriptRunner } from '../../features/simulators/lockstep/runner-command.js';
 import { compiledEntry } from '../package-root.js';
 import { declaredFormatOf, type ModuleFormat, openTypeScriptProject, type TypeScriptProject } from './project.js';
+import type { TypeScriptRunner } from './runner-command.js';
 
 /**
  * Compiles files as a runner would. The work is done by compiler-main.ts in a child process, because compilers use threads, clocks

@@ -8,7 +8,7 @@ import { systemReference } from '../../../run/open-system.js';
 import { parseScenario } from '../../../scenario/parse.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { ScenarioError, type ScenarioProblem } from '../../../scenario/scenario-error.js';
-import { formatScenarioYaml } from '../../search/shrink/yaml-writer.js';
+import { formatScenarioYaml } from '../../../scenario/yaml/writer.js';
 import type { BenchFlags } from './bench-flags.js';
 import { buildBenchWorkload, distributionOf, presetNameOf } from './build-workload.js';
 

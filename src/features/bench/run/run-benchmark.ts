@@ -16,7 +16,7 @@ import { findUnsupportedFeature } from '../../../run/unsupported-features.js';
 import { hasStallableNodes } from '../../../run/user-programs.js';
 import { withoutStalls } from '../../../scenario/overrides.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { formatScenarioYaml } from '../../search/shrink/yaml-writer.js';
+import { formatScenarioYaml } from '../../../scenario/yaml/writer.js';
 import type { BenchmarkFigures } from '../report/figures.js';
 import { flattenBenchmarkFigures } from '../report/render.js';
 import { computeBenchmarkFigures } from '../report/statistics.js';

@@ -1,10 +1,10 @@
 import { basename } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import type { PrintedException } from '../../../history/member-output.js';
+import { splitStamp } from '../../../hosts/sim/stamped-log.js';
 import { type ChainedException, placeException, readExceptionChains } from '../../../support/exception-chains.js';
 import { truncateText } from '../../../support/format-text.js';
 import { MAY_HAVE_TRACE, readStackTraces } from '../../../support/stack-traces.js';
-import { splitStamp } from '../../simulators/lockstep/stamped-log.js';
 
 /** A correct program may print these when its peer is killed. */
 const LOST_CONNECTION = /Connection ?(?:reset|refused|aborted)|Broken ?pipe|ECONN|EPIPE|\bEOF/i;

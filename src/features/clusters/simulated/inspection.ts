@@ -1,7 +1,7 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { ExitStatus } from '../../../hosts/host.js';
 import type { Simulator } from '../../../hosts/sim/simulator.js';
-import { splitStamp } from '../../simulators/lockstep/stamped-log.js';
+import { splitStamp } from '../../../hosts/sim/stamped-log.js';
 import type { Inspection, InspectionRequest } from '../adapter/api/inspection.js';
 import { fillDisk, freezeDisk, readDisk } from './disk-copy.js';
 import { createExitListener } from './install.js';

@@ -1,9 +1,9 @@
 import type { FileData, FrozenContents } from '../../../hosts/sim/disk-contents.js';
 import { createSimulator, type Simulator } from '../../../hosts/sim/simulator.js';
+import { splitStamp } from '../../../hosts/sim/stamped-log.js';
 import { withActivity } from '../../../support/activity.js';
 import { getOrCreate } from '../../../support/collections.js';
 import { createCommandMemo } from '../../../support/command-cache.js';
-import { splitStamp } from '../../simulators/lockstep/stamped-log.js';
 import { leftoversOf } from '../../simulators/native/leftovers.js';
 import type { NetworkLayout } from '../../simulators/network/layout.js';
 import type { MembersSection } from '../adapter/api/members.js';

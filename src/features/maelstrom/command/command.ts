@@ -14,7 +14,7 @@ import { runScenarios } from '../../../cli/output/run-results.js';
 import { escapeTerminal } from '../../../report/escape.js';
 import { SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
 import { parseScenario } from '../../../scenario/parse.js';
-import { formatScenarioYaml } from '../../search/shrink/yaml-writer.js';
+import { formatScenarioYaml } from '../../../scenario/yaml/writer.js';
 import { parseBinFlag } from './node-flags.js';
 import { printRequestedLogs } from './print-logs.js';
 import { checkNodeArguments } from './stray-arguments.js';

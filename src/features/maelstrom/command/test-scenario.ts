@@ -4,7 +4,7 @@ import { SYSTEMS } from '../../../banks/registry.js';
 import { formatScenarioDuration } from '../../../hosts/node-api/duration.js';
 import { FAULTS } from '../../../run/faults/registry.js';
 import { MAX_SCENARIO_CLIENTS } from '../../../scenario/schema/workload.js';
-import type { ScenarioFields } from '../../search/shrink/candidate.js';
+import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { CONSISTENCY_MODELS } from '../workloads/consistency-models.js';
 import { parseNodeFlags } from './node-flags.js';
 import type { MaelstromFlags } from './test-flags.js';

@@ -17,6 +17,7 @@ import { mayFollowFrom, rankOfRule, violationsInReportOrder } from '../../../../
 import { probeHitsOf } from '../../../../checkers/more/invariants/events.js';
 import { createNameLimiter } from '../../../../checkers/more/invariants/names.js';
 import type { History } from '../../../history/history.js';
+import { MAX_SEEDS_PER_FINDING } from '../../../run/determinism.js';
 import type { RunResult } from '../../../run/result.js';
 import { EXPECTED_VERDICT } from '../../../run/scenario-obligations.js';
 import {
@@ -92,8 +93,6 @@ export interface SeedFinding {
   /** For a warning: true if it matters even if only one run has it, as it may be a rare crash. */
   needsOneRun?: boolean;
 }
-
-export const MAX_SEEDS_PER_FINDING = 3;
 
 /** The groups of findings that keep a run from passing. */
 const FAILURE_GROUPS = ['rules', 'unmet', 'undecided', 'broken'] as const;

@@ -1,7 +1,8 @@
 import { ruleOfFinding } from '../../../../checkers/core/finding-id.js';
-import { LinkLimitError, NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
 import type { CheckOverrides } from '../../../run/check-run.js';
 import { countEventsToRepeat, type Divergence, repeatIfDue, repeatThoroughly } from '../../../run/determinism.js';
+import type { EarlyStop } from '../../../run/early-stop.js';
+import { findEarlyStop } from '../../../run/early-stop.js';
 import type { RunResult } from '../../../run/result.js';
 import type { RecordedSimulation } from '../../../run/run-options.js';
 import { type CheckedRecording, checkInSimulation, runInSimulation } from '../../../run/simulate.js';
@@ -29,14 +30,6 @@ import {
   tallyRun,
 } from './tally.js';
 import { traceDivergence } from './traced-runs.js';
-
-/** A result after which more seeds would only waste time or mislead. */
-export type EarlyStop = { seed: number } & (
-  | { reason: 'hang'; message: string }
-  // `linkLimit` is the reason of a LinkLimitError.
-  | { reason: 'not-simulable'; message: string; runsInRealTime?: boolean; linkLimit?: string }
-  | { reason: 'nondeterministic'; divergence: Divergence }
-);
 
 /** Why a search ended before its last seed: one of the above, or the first failure if it was to fail fast. */
 export type SearchStop = EarlyStop | { seed: number; reason: 'failure' };
@@ -254,20 +247,4 @@ export function findFailureStop(
     Object.keys({ ...unmet, ...broken }).length > 0 ||
     Object.keys(rules).some((id) => asExpected > 0 || !expected.includes(ruleOfFinding(id)));
   return failFast === true && isFailure ? { seed, reason: 'failure' } : undefined;
-}
-
-/** Returns a reason to stop if the run's result shows a hang, or if its error shows that it cannot be simulated. */
-export function findEarlyStop(
-  seed: number,
-  { result, error }: { result?: RunResult; error?: unknown },
-): EarlyStop | undefined {
-  if (error instanceof NotSimulableError)
-    return {
-      seed,
-      reason: 'not-simulable',
-      message: error.message,
-      ...(error instanceof LinkLimitError && { linkLimit: error.reason }),
-      ...(!error.runsInRealTime && { runsInRealTime: false }),
-    };
-  return result?.hung ? { seed, reason: 'hang', message: result.broken! } : undefined;
 }

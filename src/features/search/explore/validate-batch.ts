@@ -1,11 +1,12 @@
 import { OBLIGATION_SCHEMA } from '../../../../checkers/core/obligations/merge.js';
 import { describeSchemaError } from '../../../history/io/schema-error.js';
+import { MAX_SEEDS_PER_FINDING } from '../../../run/determinism.js';
 import { closedRecord } from '../../../support/closed-record.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { createAjv } from '../../../support/schema-fast-path.js';
 import { EMPTY_EXPLORATION_COVERAGE } from './coverage.js';
 import { formatSeedRange, type SeedRange } from './seed-range.js';
-import { FINDING_GROUPS, MAX_SEEDS_PER_FINDING, type SeedTally } from './tally.js';
+import { FINDING_GROUPS, type SeedTally } from './tally.js';
 import { countBatchSeeds, type SeedBatchResult } from './try-seeds.js';
 
 const COUNT = { type: 'integer', minimum: 0, maximum: Number.MAX_SAFE_INTEGER };

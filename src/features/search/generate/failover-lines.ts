@@ -1,4 +1,4 @@
-import { splitStamp } from '../../simulators/lockstep/stamped-log.js';
+import { splitStamp } from '../../../hosts/sim/stamped-log.js';
 
 /** Finds what members print only during a failover. A line is known by a phrase, which has neither numbers nor names. */
 

@@ -10,10 +10,10 @@ import { openScenario } from '../../../run/open-scenario.js';
 import { isSystemCommand, systemReference } from '../../../run/open-system.js';
 import type { PlannedNode, Scenario } from '../../../scenario/scenario.js';
 import { ScenarioError } from '../../../scenario/scenario-error.js';
+import { formatScenarioYaml, type ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { writeNewFile } from '../../../support/write-new-file.js';
-import { nodesToDocument, type ScenarioFields } from '../shrink/candidate.js';
+import { nodesToDocument } from '../shrink/candidate.js';
 import { slugOfFinding, wrapComment } from '../shrink/scenario-file.js';
-import { formatScenarioYaml } from '../shrink/yaml-writer.js';
 
 /** Writes a failing scenario to `folder` as a regression test, and returns its path. It never replaces a file. */
 export function writeKeptFailure(

@@ -1,8 +1,8 @@
 import { formatScenarioDuration, parseDuration } from '../../../hosts/node-api/duration.js';
 import { integerIn, keyedRandom, randomSequence } from '../../../hosts/node-api/random.js';
 import type { Scenario, ScenarioLimits } from '../../../scenario/scenario.js';
+import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { LONG_OUTAGE_MS } from '../generate/time-scales.js';
-import type { ScenarioFields } from '../shrink/candidate.js';
 
 /** By how much a schedule may stretch or compress times, as the logarithm of the factor. */
 const SPREADS = [0.05, 0.15, 0.15, 0.4, 0.7];

@@ -14,10 +14,10 @@ import type { RunResult } from '../../../run/result.js';
 import { runScenario } from '../../../run/run.js';
 import type { ScenarioRunOptions } from '../../../run/run-options.js';
 import { hasStallableNodes } from '../../../run/user-programs.js';
+import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { listUnreachedStalls } from '../../simulators/stalls/plan.js';
 import { isDeath } from '../explore/tally.js';
-import type { ScenarioFields } from '../shrink/candidate.js';
 import { listPassedPlaces, planStallSchedules } from './moved-stalls.js';
 import {
   countNearbySchedules,

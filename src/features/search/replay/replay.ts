@@ -1,4 +1,5 @@
 import type { System } from '../../../banks/system/system.js';
+import { splitHistoryLines, withoutReleaseDetails } from '../../../history/comparable-lines.js';
 import type { History } from '../../../history/history.js';
 import { memorySink } from '../../../history/io/recorder/sinks.js';
 import type { NodeProgram } from '../../../hosts/node-api/program.js';
@@ -6,7 +7,6 @@ import { parseRecordedScenario } from '../../../run/open-scenario.js';
 import { builtInProgram } from '../../../run/process-programs.js';
 import { simulate } from '../../../run/simulate.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { splitHistoryLines, withoutReleaseDetails } from '../explore/comparable-lines.js';
 import { type ReplayDifference, replayNodes } from './replay-nodes.js';
 
 export interface ReplayResult {

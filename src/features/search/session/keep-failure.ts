@@ -6,13 +6,13 @@ import { searchHostOf } from '../../../run/host-traits.js';
 import type { RunResult } from '../../../run/result.js';
 import { checkInterruptibly } from '../../../run/simulate.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { scenarioOfSeed } from '../explore/scenario-source.js';
 import { withoutHungSeed } from '../explore/try-seeds.js';
 import { writeKeptFailure } from '../kept/kept-file.js';
 import { listNearbySchedules } from '../kept/nearby-schedule.js';
 import { tryNearbySchedules } from '../kept/try-nearby.js';
-import type { ScenarioFields } from '../shrink/candidate.js';
 import { findRuleViolation, listFaultsHit } from '../variants/variant.js';
 import type { ExploreReport } from './explore-report.js';
 

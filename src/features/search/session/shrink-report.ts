@@ -7,10 +7,10 @@ import { escapeTerminal } from '../../../report/escape.js';
 import { type ExplanationStep, isExplainedByTraffic } from '../../../report/explanation/step.js';
 import { formatFailureScreen } from '../../../report/terminal/failure-screen.js';
 import { type TextLayout, wrapText } from '../../../report/terminal/layout.js';
+import { formatScenarioYaml } from '../../../scenario/yaml/writer.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { hasNativeNodes } from '../../simulators/native/native-nodes.js';
 import type { ShrunkFile } from '../shrink/scenario-file.js';
-import { formatScenarioYaml } from '../shrink/yaml-writer.js';
 import { explainShrunkScenario, formatShrunkCause } from './shrunk-cause.js';
 
 /** The steps and faults of a shrunk scenario are printed if they fit into this many lines. */

@@ -10,12 +10,12 @@ import { formatTimestamp } from '../../../report/format.js';
 import { formatExplanationSteps } from '../../../report/terminal/explanation-steps.js';
 import { type TextLayout, wrapText } from '../../../report/terminal/layout.js';
 import { firstViolationPerRule } from '../../../report/violations.js';
+import { formatFlow } from '../../../scenario/yaml/writer.js';
 import { joinWithAnd, truncateText } from '../../../support/format-text.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { trafficOfRun } from '../../clusters/report/run-traffic.js';
 import { findUnfiredFaults, type RemovalTrial, type ScenarioPart } from '../shrink/necessity.js';
 import type { ShrunkScenario } from '../shrink/shrink.js';
-import { formatFlow } from '../shrink/yaml-writer.js';
 
 /** Why a shrunk scenario fails. specs/report.schema.json describes the fields. */
 export interface ShrunkCause {

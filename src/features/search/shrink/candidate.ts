@@ -9,6 +9,7 @@ import { withClientCommand } from '../../../scenario/overrides.js';
 import { parseScenario } from '../../../scenario/parse.js';
 import { isPeer, type NodeRun, type PlannedNode, type Scenario } from '../../../scenario/scenario.js';
 import { ScenarioError } from '../../../scenario/scenario-error.js';
+import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { redactUrls } from '../../../support/redact.js';
 
 /** A failing scenario during shrinking. Every operation is explicit, so that parts can be removed one at a time. */
@@ -30,8 +31,6 @@ export interface ShrinkCandidate {
   /** Replaces the input of a whole program. */
   input?: string;
 }
-
-export type ScenarioFields = Readonly<Record<string, unknown>>;
 
 export interface PlannedOperation {
   client: string;

@@ -2,7 +2,7 @@ import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import type { History } from '../../../history/history.js';
 import { formatScenarioDuration, parseDuration } from '../../../hosts/node-api/duration.js';
 import type { Episode } from '../../../run/faults/fault.js';
-import type { ScenarioFields } from './candidate.js';
+import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { workloadStartTime } from './timeline.js';
 
 /** Returns the episodes that began. `start` is in ns from the start of the workload. */

@@ -5,7 +5,8 @@
 
 import { isMessageLoss } from '../../../history/lost-replies.js';
 import { isUpdateIn } from '../../../history/updates.js';
-import { countParts, type PlannedOperation, type ScenarioFields, type ShrinkCandidate } from './candidate.js';
+import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
+import { countParts, type PlannedOperation, type ShrinkCandidate } from './candidate.js';
 import type { CandidateTester, FailingRun } from './candidate-tester.js';
 import {
   cutAfterEvidence,

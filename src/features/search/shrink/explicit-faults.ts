@@ -4,7 +4,8 @@ import {
   parseDuration,
   sampleDuration,
 } from '../../../hosts/node-api/duration.js';
-import type { ScenarioFields, ShrinkCandidate } from './candidate.js';
+import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
+import type { ShrinkCandidate } from './candidate.js';
 import type { CandidateTester } from './candidate-tester.js';
 import { freezeMessageOutcomes } from './freeze.js';
 import { minimizeFaults } from './minimize.js';

@@ -1,7 +1,8 @@
 import { formatScenarioDuration } from '../../../hosts/node-api/duration.js';
 import { patienceOf, withPatientClients } from '../../../run/patience.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import type { ScenarioFields, ShrinkCandidate } from './candidate.js';
+import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
+import type { ShrinkCandidate } from './candidate.js';
 import { type CandidateTester, type FailingRun, MANY_SEEDS } from './candidate-tester.js';
 import { classifyOperations } from './classify-operations.js';
 import { withActualTimes } from './episodes.js';

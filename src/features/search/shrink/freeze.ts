@@ -6,8 +6,9 @@ import type { History } from '../../../history/history.js';
 import { withCheckFields } from '../../../history/meaning-view.js';
 import { formatScenarioDuration, parseDuration } from '../../../hosts/node-api/duration.js';
 import { FAULTS } from '../../../run/faults/registry.js';
+import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { groupByKey } from '../../../support/collections.js';
-import type { PlannedOperation, ScenarioFields } from './candidate.js';
+import type { PlannedOperation } from './candidate.js';
 import { readOperationLinks } from './sources.js';
 import { type ActiveFault, readFaultPeriods, workloadStartTime } from './timeline.js';
 

@@ -2,8 +2,9 @@ import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { History } from '../../../history/history.js';
 import { type LostReply, readLostReply } from '../../../history/lost-replies.js';
+import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { ALL_CLIENTS } from '../../clusters/faults/lose-reply.js';
-import type { PlannedOperation, ScenarioFields } from './candidate.js';
+import type { PlannedOperation } from './candidate.js';
 import { timeFault } from './pinned-faults.js';
 import { type FailureTimeline, type TimedFault, workloadStartTime } from './timeline.js';
 

@@ -7,7 +7,8 @@ import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
 import { checkInterruptibly, EventLimitError } from '../../../run/simulate.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { ScenarioError } from '../../../scenario/scenario-error.js';
-import { type CandidateBase, candidateToScenario, type ScenarioFields, type ShrinkCandidate } from './candidate.js';
+import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
+import { type CandidateBase, candidateToScenario, type ShrinkCandidate } from './candidate.js';
 
 /** A fault, a stall or an operation of a shrunk scenario. */
 export interface ScenarioPart {

@@ -4,7 +4,7 @@ import type { History } from '../../../history/history.js';
 import { formatScenarioDuration, parseDuration } from '../../../hosts/node-api/duration.js';
 import { streamOfActivation } from '../../../run/faults/fault.js';
 import { FAULTS } from '../../../run/faults/registry.js';
-import type { ScenarioFields } from './candidate.js';
+import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { readFaultPeriods, type TimedFault, workloadStartTime } from './timeline.js';
 
 /** The options of a fault that name its targets. */

@@ -8,13 +8,13 @@ import { hasUserPrograms } from '../../../run/user-programs.js';
 import { runWorkerPool } from '../../../run/worker-pool.js';
 import { withClientCommand } from '../../../scenario/overrides.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import { formatScenarioYaml } from '../../../scenario/yaml/writer.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { slugify } from '../../../support/slug.js';
 import { writeNewFile } from '../../../support/write-new-file.js';
 import { hasNativeNodes } from '../../simulators/native/native-nodes.js';
 import { needsProbes } from './failure.js';
 import { type ShrinkOptions, type ShrunkScenario, shrink } from './shrink.js';
-import { formatScenarioYaml } from './yaml-writer.js';
 
 /** Formats a shrunk scenario as YAML, with a leading comment that gives the violation and the scenario's origin. */
 export function formatShrunkScenario(

@@ -2,7 +2,7 @@ import { runMilestonesOf } from '../../../../checkers/analysis/incarnations.js';
 import { formatScenarioDuration } from '../../../hosts/node-api/duration.js';
 import { hasUserPrograms } from '../../../run/user-programs.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import type { ScenarioFields } from './candidate.js';
+import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import type { FailingRun } from './candidate-tester.js';
 
 /** Every failing run of a system that never settles or converges waits as long as it may, which would use up the budget. */

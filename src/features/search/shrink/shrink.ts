@@ -9,6 +9,7 @@ import type { RecordedSimulation } from '../../../run/run-options.js';
 import { checkInterruptibly } from '../../../run/simulate.js';
 import { hasUserPrograms } from '../../../run/user-programs.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { isDeath } from '../explore/tally.js';
 import { findRuleViolation } from '../variants/variant.js';
@@ -18,7 +19,6 @@ import {
   candidateToDocument,
   candidateToScenario,
   countParts,
-  type ScenarioFields,
   type ShrinkCandidate,
 } from './candidate.js';
 import {

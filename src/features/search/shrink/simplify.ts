@@ -1,5 +1,6 @@
+import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { ddminAsync } from '../../../support/ddmin.js';
-import type { PlannedOperation, ScenarioFields, ShrinkCandidate } from './candidate.js';
+import type { PlannedOperation, ShrinkCandidate } from './candidate.js';
 import type { CandidateTester } from './candidate-tester.js';
 
 /** One way to simplify a candidate. Each is tried separately. */

@@ -3,8 +3,9 @@ import { readStallEvents, type StallEvent } from '../../../history/stall-events.
 import { formatScenarioDuration } from '../../../hosts/node-api/duration.js';
 import { hasStallableNodes } from '../../../run/user-programs.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { ddminAsync } from '../../../support/ddmin.js';
-import type { ScenarioFields, ShrinkCandidate } from './candidate.js';
+import type { ShrinkCandidate } from './candidate.js';
 import type { CandidateTester } from './candidate-tester.js';
 
 /** A longer list explains a failure less well than random stalls do. */

@@ -4,8 +4,9 @@ import { clientOperationsOf, ENDED_FAIL, ENDED_OK, listClientTurns } from '../..
 import { faultInstancesOf } from '../../../../checkers/core/exercise/faults.js';
 import type { History } from '../../../history/history.js';
 import { formatScenarioDuration, parseDuration } from '../../../hosts/node-api/duration.js';
+import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { groupByKey } from '../../../support/collections.js';
-import type { PlannedOperation, ScenarioFields, ShrinkCandidate } from './candidate.js';
+import type { PlannedOperation, ShrinkCandidate } from './candidate.js';
 import type { FailingRun } from './candidate-tester.js';
 import { withSources } from './sources.js';
 

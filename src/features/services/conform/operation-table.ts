@@ -9,6 +9,7 @@ import { findReportedError } from '../../../history/error-table.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import { maskData, maskReportText } from '../../../history/output-masking.js';
 import { unwrapResult } from '../../../history/references.js';
+import { splitStamp } from '../../../hosts/sim/stamped-log.js';
 import { escapeTerminal } from '../../../report/escape.js';
 import { cleanLogLine } from '../../../report/node-log.js';
 import { type TextLayout, wrapText } from '../../../report/terminal/layout.js';
@@ -16,7 +17,6 @@ import { groupByKey } from '../../../support/collections.js';
 import { padToWidth, truncateToWidth } from '../../../support/display-width.js';
 import { joinWithAnd, truncateText } from '../../../support/format-text.js';
 import { pluralize } from '../../../support/pluralize.js';
-import { splitStamp } from '../../simulators/lockstep/stamped-log.js';
 import type { OperationProblem, OperationRow } from '../model/operation-row.js';
 import { findLoggedException } from '../report/server-errors.js';
 

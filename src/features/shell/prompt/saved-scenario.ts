@@ -1,5 +1,5 @@
 import { isRefusedResult } from '../../../../checkers/analysis/classify-reply.js';
-import { formatScenarioYaml } from '../../search/shrink/yaml-writer.js';
+import { formatScenarioYaml } from '../../../scenario/yaml/writer.js';
 
 type Fields = Record<string, unknown>;
 

@@ -6,10 +6,11 @@ import { eventSubject, inSubject, outSubject } from '../../../nats/subjects.js';
 import { getOrCreate } from '../../../support/collections.js';
 import { inheritForNode, pickVariables } from '../../../support/inherited-variables.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
+import { RUNNER_VARIABLE } from '../../../support/typescript/runner-command.js';
+import { NODE_LINK_FLAGS } from '../../../support/v8-flags.js';
 import { findNativeLink } from '../native/build.js';
 import { findTraceFile } from '../native/call-trace.js';
 import { findNativeProgram, type NativeProgram, type NativeServer } from '../native/program.js';
-import { RUNNER_VARIABLE } from './runner-command.js';
 import { findTypeScriptLaunch, type TypeScriptLaunch } from './typescript-launch.js';
 import { findWasiLaunch, type WasiLaunch } from './wasi/wasi-launch.js';
 
@@ -38,8 +39,6 @@ type SharedSettings = Omit<LinkCommand, 'command' | 'transport'>;
 
 const PYTHON_LINK = join(PACKAGE_ROOT, 'links', 'python');
 const NODE_LINK = join(PACKAGE_ROOT, 'dist', 'links', 'node', 'preload.mjs');
-/** The flags without which Node.js cannot load the link. */
-export const NODE_LINK_FLAGS = ['--experimental-vm-modules', '--experimental-import-meta-resolve'];
 const ADAPTER_LINK = join(PACKAGE_ROOT, 'dist', 'links', 'node', 'adapter', 'main.mjs');
 /** The process takes turns with the members on one core, so V8's helper threads would only add switches. */
 const ADAPTER_LINK_FLAGS = ['--trace-sigint', '--single-threaded', '--min-semi-space-size=16'];

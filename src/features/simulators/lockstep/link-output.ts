@@ -1,9 +1,9 @@
 import { BATCH_DEST, EVENT_DEST, parseBatch } from '../../../hosts/process/batch.js';
 import type { IncarnationContext } from '../../../hosts/sim/incarnation.js';
+import { createStampedLog, type StampedLog } from '../../../hosts/sim/stamped-log.js';
 import type { OutputLine } from '../../../hosts/stdio/output-line.js';
 import { type Frame, parseOrderClaims } from './frames.js';
 import type { LinkProcess } from './link-process.js';
-import { createStampedLog, type StampedLog } from './stamped-log.js';
 
 /** What an incarnation emits: messages, local events and its log. */
 export interface LinkOutput {

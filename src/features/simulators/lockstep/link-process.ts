@@ -3,14 +3,14 @@ import { constants as osConstants, tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { MAX_LOG_BYTES } from '../../../hosts/process/bounded-log.js';
 import { createFifos } from '../../../hosts/process/pipes.js';
-import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
+import { stepLimitSeconds } from '../../../hosts/sim/step-limit.js';
+import { sampleProcessTree } from '../../../support/hang-detector.js';
 import { guardGroup, releaseGroup, removeGuardedFolder } from '../../../support/process-groups.js';
+import { findSharedCore, moveToSharedCore } from '../../../support/shared-core.js';
 import { openUnnamedFile } from '../../../support/unnamed-file.js';
-import { findSharedCore, moveToSharedCore } from '../native/shared-core.js';
 import { createScratchFolder } from './data-folder.js';
 import { type LinkCommand, processVariables, UNLINKED_NATS_URL } from './environment.js';
 import { createFrameReader, encodeFrame, type Frame, LinkError, LOCKSTEP_VERSION, malformedFrame } from './frames.js';
-import { sampleProcessTree } from './hang-detector.js';
 import type { InputWords } from './hosted/link-api.js';
 import type { ProcessEnd, ProcessMonitor } from './monitor.js';
 import { refuseProgram } from './refusal.js';
@@ -55,7 +55,6 @@ export const MAX_STEP_BYTES = 256 * 2 ** 20;
 
 /** A step has exceeded one of these limits, which is the message. */
 export class StepLimitError extends LinkError {}
-const DEFAULT_STEP_LIMIT_SECONDS = 10;
 
 /** Starts a process without waiting for its link, so that several can start in parallel. Throws NotSimulableError. */
 export function startLinkProcess(command: LinkCommand, monitor: ProcessMonitor): LinkProcess {
@@ -232,18 +231,6 @@ function readStep(readFrame: () => Frame | undefined, frames: Frame[]): Frame | 
     if (bytes > MAX_STEP_BYTES) throw new StepLimitError(`${MAX_STEP_BYTES} bytes`);
   }
   return undefined;
-}
-
-export function stepLimitSeconds(): number {
-  return readLimitVariable('TOUCHSTONE_STEP_LIMIT', 'seconds, such as 60') ?? DEFAULT_STEP_LIMIT_SECONDS;
-}
-
-/** Returns undefined if the variable is not set. Throws NotSimulableError. */
-export function readLimitVariable(name: string, unit: string): number | undefined {
-  const text = process.env[name];
-  if (!text) return undefined;
-  if (Number(text) > 0) return Number(text);
-  throw new NotSimulableError(`${name} is ${JSON.stringify(text)}, but must be a positive number of ${unit}.`, false);
 }
 
 function drainFile(file: number): string {

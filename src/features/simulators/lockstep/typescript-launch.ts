@@ -1,7 +1,7 @@
 import { locateExecutable } from '../../../support/executable-check.js';
 import { mapStackTrace, openRunnerCompiler, runnerFormatOf } from '../../../support/typescript/compiler.js';
+import { parseRunnerCommand, type TypeScriptRunner } from '../../../support/typescript/runner-command.js';
 import { isTypeScriptFile } from '../../../support/typescript/user-modules.js';
-import { parseRunnerCommand, type TypeScriptRunner } from './runner-command.js';
 
 /** How to start a program without the tsx or ts-node that its command names. */
 export interface TypeScriptLaunch {

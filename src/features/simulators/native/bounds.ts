@@ -1,4 +1,4 @@
-import { readLimitVariable, stepLimitSeconds } from '../lockstep/link-process.js';
+import { readLimitVariable, stepLimitSeconds } from '../../../hosts/sim/step-limit.js';
 import { MEMORY_KIB } from './machine-files.js';
 
 /** The link serves somewhat more calls than this in a real second. */

@@ -1,6 +1,7 @@
 import { constants } from 'node:os';
 import { hintAtStdio } from '../../../hosts/stdio/transport-hints.js';
 import { addIfAbsent } from '../../../support/collections.js';
+import { findSharedCore } from '../../../support/shared-core.js';
 import { type Frame, integerArgument } from '../lockstep/frames.js';
 import type { LinkedNode, LinkKind, LinkTransport } from '../lockstep/link-kind.js';
 import type { ProcessEnd } from '../lockstep/monitor.js';
@@ -16,7 +17,6 @@ import type { FileUse, NativeServer } from './program.js';
 import { createQuestionHandler, type QuestionHandler } from './questions.js';
 import { refuseNatively } from './refusals.js';
 import { listMachineSettings } from './settings.js';
-import { findSharedCore } from './shared-core.js';
 import { createMachineSockets } from './sockets.js';
 import { planStartup, type Startup } from './startup.js';
 

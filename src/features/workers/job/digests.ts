@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { locateExecutable } from '../../../support/executable-check.js';
+import { parseGoRunCommand } from '../../../support/go-command.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { redactUrls } from '../../../support/redact.js';
 import {
@@ -14,7 +15,6 @@ import {
   type SourceFiles,
 } from '../../../support/source-files.js';
 import { findTypeScriptLaunch } from '../../simulators/lockstep/typescript-launch.js';
-import { parseGoRunCommand } from '../../simulators/lockstep/wasi/go-command.js';
 import { latestGoModule } from '../../simulators/lockstep/wasi/go-modules.js';
 import type { FileDigests, ProgramDigest } from './job-description.js';
 

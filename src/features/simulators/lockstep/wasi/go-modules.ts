@@ -3,11 +3,11 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Transport } from '../../../../hosts/node-api/transport.js';
 import { NotSimulableError } from '../../../../hosts/sim/not-simulable-error.js';
+import { type GoRunCommand, parseGoRunCommand } from '../../../../support/go-command.js';
 import { inheritForNode } from '../../../../support/inherited-variables.js';
 import { PACKAGE_ROOT } from '../../../../support/package-root.js';
 import { createScratchFolder } from '../data-folder.js';
 import { refuseInLanguageLink } from '../refusal.js';
-import { type GoRunCommand, parseGoRunCommand } from './go-command.js';
 
 /** The argument of links/wasi/go/builder.ts. */
 export interface GoBuildRequest {

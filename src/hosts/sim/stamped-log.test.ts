@@ -1,4 +1,4 @@
-import { MAX_LOG_BYTES } from '../../../hosts/process/bounded-log.js';
+import { MAX_LOG_BYTES } from '../process/bounded-log.js';
 import { createStampedLog } from './stamped-log.js';
 
 test('stamps each line with the time at which it began', () => {

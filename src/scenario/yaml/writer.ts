@@ -1,7 +1,6 @@
-import { withPlanDigest } from '../../../scenario/plan-digest.js';
-import { parsePlainScalar } from '../../../scenario/yaml/scalar.js';
-import { withPlaceholders } from '../../../support/secret-placeholders.js';
-import type { ScenarioFields } from './candidate.js';
+import { withPlaceholders } from '../../support/secret-placeholders.js';
+import { withPlanDigest } from '../plan-digest.js';
+import { parsePlainScalar } from './scalar.js';
 
 /**
  * Formats a scenario document as readable YAML: one line per top-level key and per entry of a list of maps, with
@@ -63,3 +62,5 @@ function isMap(value: unknown): value is ScenarioFields {
 function escapeNonAscii(text: string): string {
   return text.replace(/[^\x20-\x7e]/g, (c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
+
+export type ScenarioFields = Readonly<Record<string, unknown>>;

@@ -1,5 +1,5 @@
-import { createBoundedLog } from '../../../hosts/process/bounded-log.js';
-import { createLogWindow, quoteLogTail } from '../../../hosts/process/log-tail.js';
+import { createBoundedLog } from '../process/bounded-log.js';
+import { createLogWindow, quoteLogTail } from '../process/log-tail.js';
 
 /** The output of one incarnation, within the size limit of a log on a broker. */
 export interface StampedLog {

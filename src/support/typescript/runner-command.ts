@@ -1,6 +1,6 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { findFolderContaining } from '../../../support/package-root.js';
+import { findUpward } from '../package-root.js';
 
 /**
  * tsx and ts-node start child processes and hook into Node.js's module loader, so the simulator cannot run them. It reads their
@@ -113,10 +113,4 @@ function splitFlags(words: readonly string[]): { flags: Flag[]; args: string[] }
 function formatFlag([name, value]: Flag): string[] {
   if (value === undefined) return [name];
   return name.startsWith('--') ? [`${name}=${value}`] : [name, value];
-}
-
-/** Returns the closest path that ends in `entry`, from the folder `start` upward. */
-export function findUpward(entry: string, start = '.'): string | undefined {
-  const folder = findFolderContaining(entry, resolve(start));
-  return folder && join(folder, entry);
 }

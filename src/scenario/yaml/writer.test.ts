@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
-import { readYaml, type YamlNode } from '../../../scenario/yaml/tree.js';
-import { formatScenarioYaml } from './yaml-writer.js';
+import { readYaml, type YamlNode } from './tree.js';
+import { formatScenarioYaml } from './writer.js';
 
 const errors: string[] = [];
 
