@@ -5,6 +5,7 @@ import { COMMAND_EXTENSIONS, type CommandExtension } from './cli/command-extensi
 import { COMMANDS, type CommandRow } from './cli/command-table.js';
 import type { Fault } from './run/faults/fault.js';
 import { FAULTS } from './run/faults/registry.js';
+import { TESTBEDS, type Testbed } from './run/testbed.js';
 import { SECTIONS, type Section } from './scenario/section.js';
 
 /**
@@ -20,6 +21,7 @@ export interface Feature {
   systems?: readonly (typeof SYSTEMS)[string][];
   checkers?: readonly Checker[];
   faults?: readonly Fault[];
+  testbeds?: readonly Testbed[];
   sections?: readonly Section[];
 }
 
@@ -31,6 +33,7 @@ const CATALOG: { [Table in TableName]: Readonly<Record<string, NonNullable<Featu
   systems: SYSTEMS,
   checkers: CHECKERS,
   faults: FAULTS,
+  testbeds: TESTBEDS,
   sections: SECTIONS,
 };
 

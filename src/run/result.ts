@@ -1,12 +1,31 @@
 import type { RunVerdict } from '../../checkers/core/obligations/conclude.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
-import type { CapturedTraffic } from '../history/exchange.js';
 import type { History } from '../history/history.js';
 import type { NodeOutput } from '../hosts/sim/simulator.js';
 import type { Scenario } from '../scenario/scenario.js';
 
+/** What a caller may ask of one kind of testbed. The core only passes these on, and the testbed's feature declares them. */
+// biome-ignore lint/suspicious/noEmptyInterface: features add the fields.
+export interface TestbedOptions {}
+
+/** What a run yields besides its history. A testbed's feature may declare further fields. */
+export interface RunOutcome {
+  /** For each scenario step, the number of events that had been recorded when it finished. */
+  stepRows: readonly number[];
+  /** Why the run was aborted: the harness or broker failed, or a node did not start. */
+  broken?: string | undefined;
+  /** Describes the unresponsive nodes or client that made the run end early. */
+  silent?: string | undefined;
+  /** Set if the run is broken because a simulated program did not finish a step. Such a run is slow to repeat. */
+  hung?: true | undefined;
+  /** Set if its processes have served other scenarios too, so that its seed alone does not repeat its history. */
+  isExcerpt?: true;
+  /** What the user's programs printed in a simulation. */
+  output?: readonly NodeOutput[];
+}
+
 /** The result of running and checking one scenario. */
-export interface RunResult {
+export interface RunResult extends RunOutcome {
   scenario: Scenario;
   seed: number;
   host: 'sim' | 'nats';
@@ -16,26 +35,12 @@ export interface RunResult {
   bytes?: Uint8Array;
   /** The parsed history. */
   log?: History;
-  /** For each scenario step, the number of events that had been recorded when it finished. */
-  stepRows: readonly number[];
   checks: Verdict[];
   /** Steps and final balances that differ from the scenario's expectations. */
   unmet: UnmetExpectation[];
   verdict: RunVerdict;
   /** Whether the verdict and the violated rules match the scenario's expectations. */
   asExpected: boolean;
-  /** Why the run was aborted: the harness or broker failed, or a node did not start. */
-  broken?: string | undefined;
-  /** Describes the unresponsive nodes or client that made the run end early. */
-  silent?: string | undefined;
-  /** Set if the run is broken because a simulated program did not finish a step. Such a run is slow to repeat. */
-  hung?: true | undefined;
-  /** Set if its members have served other scenarios too, so that its seed alone does not repeat its history. */
-  isExcerpt?: true;
-  /** What the user's programs printed in a simulation. */
-  output?: readonly NodeOutput[];
-  /** What they sent each other, if it was captured and decoded. */
-  traffic?: CapturedTraffic;
 }
 
 /** A failed expectation of a step or of `finally`. Unlike a violation, it comes from the user, not from a checker. */

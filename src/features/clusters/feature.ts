@@ -2,9 +2,11 @@ import type { Feature } from '../../feature.js';
 import { loseReply, loseRequest } from './faults/lose-reply.js';
 import { gracefulRestart, groupFailover, operatorAction, replace, upgrade, wipe } from './faults/operator.js';
 import { outsideCommand, proxyCut, proxyStall } from './faults/outside.js';
+import { membersTestbed } from './testbed/members-testbed.js';
 
 export const clustersFeature: Feature = {
   name: 'clusters',
+  testbeds: [membersTestbed],
   faults: [
     outsideCommand,
     proxyCut,
