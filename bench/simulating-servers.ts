@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { clusterOf } from '../src/features/clusters/adapter/api/members.js';
 import { findMissingServer } from '../src/features/clusters/members/requirements.js';
 import { openSystemFile } from '../src/run/open-system.js';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
@@ -24,7 +25,7 @@ export async function benchSimulatingServers({ only = [] }: { only?: readonly st
 
 function compareHosts(database: string, out: string): string {
   const folder = join(PACKAGE_ROOT, 'examples', 'databases', database);
-  const missing = findMissingServer(openSystemFile(join(folder, 'system.yaml')).cluster!);
+  const missing = findMissingServer(clusterOf(openSystemFile(join(folder, 'system.yaml')))!);
   if (missing !== undefined) return `skipped: ${missing}`;
   const args = ['run', join(folder, 'scenarios', 'correct.yaml'), '--out', out];
   timeRun([...args, '--sim']);

@@ -9,6 +9,7 @@ import type { Verdict } from '../../checkers/core/verdict.js';
 import { readTraffic } from '../features/clusters/report/run-traffic.js';
 import { type CheckedProgram, checkProgramRun } from '../features/courses/program/check-program.js';
 import { comparedValuesOf } from '../features/courses/program/output-notes.js';
+import { programOf } from '../features/courses/program/section.js';
 import type { History } from '../history/history.js';
 import { operationMeaningOf } from '../history/meaning.js';
 import { traitsOf } from '../history/traits.js';
@@ -125,7 +126,7 @@ export function buildHistoryReport(
     onTrust,
     exercise,
     ...(comparedValuesOf(history) !== undefined && { valuesCompared: comparedValuesOf(history) }),
-    ...(scenario?.program && { isWholeProgram: true }),
+    ...(scenario && programOf(scenario) && { isWholeProgram: true }),
     unmet,
     ...(statistics && { statistics }),
     program,

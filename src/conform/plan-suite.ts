@@ -10,6 +10,7 @@ import { UsageError } from '../app/usage-error.js';
 import { SYSTEMS } from '../banks/registry.js';
 import type { System } from '../banks/system/system.js';
 import { type DerivationOptions, saveDerivedSuite } from '../features/services/conform/derived-scenarios.js';
+import { trialsOf } from '../features/services/definition/trials.js';
 import { nameTrialSubject } from '../features/services/model/trials.js';
 import { countRealTimeJobs } from '../features/services/perform/sessions/shared-run.js';
 import type { DerivedSuite } from '../features/services/suite/suite.js';
@@ -166,7 +167,9 @@ function planComparison(
   all: readonly Scenario[],
   unobserved: NonNullable<DerivedSuite['unobserved']>,
 ): ConformancePlan['comparison'] {
-  const scenarios = all.flatMap(({ file, trials }) => {
+  const scenarios = all.flatMap((scenario) => {
+    const { file } = scenario;
+    const trials = trialsOf(scenario);
     if (trials === undefined) return [];
     const tested = [...trials.races, ...trials.breaks.map((step) => [step])];
     const subjects = tested.map((steps) => nameTrialSubject(steps.map(({ operation }) => operation)));

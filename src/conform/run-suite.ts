@@ -18,6 +18,7 @@ import { describeInterruptedRun } from '../app/run/interrupted-run.js';
 import { type PlannedRun, planSeeds } from '../app/run/plan-runs.js';
 import { findComparisonFinding } from '../features/services/compare/findings/explain-finding.js';
 import { type FirstRaces, repeatFirstRequests, type SuiteContext } from '../features/services/conform/first-races.js';
+import { trialsOf } from '../features/services/definition/trials.js';
 import { matchesIgnored } from '../features/services/model/trials.js';
 import { canShareMembers } from '../features/services/perform/sessions/session-pool.js';
 import { hasKnownCause, isFaultSymptom, type Symptom, toSymptom } from '../features/services/report/causes.js';
@@ -254,7 +255,7 @@ function createRunCollector(
     const { seed, history: path } = run.report;
     if (run.interrupted && path !== undefined) context.onNotice(describeInterruptedRun(seed, dirname(path)));
     // Unfinished trials prove nothing, and their finding is unconfirmed, so their scenario counts as not run.
-    if (run.interrupted && selected[run.number - 1].scenario.trials) return hooks.onVerdict?.(run, undefined);
+    if (run.interrupted && trialsOf(selected[run.number - 1].scenario)) return hooks.onVerdict?.(run, undefined);
     runs.push(run);
     if (isUnordered) unreported.set(run, history);
     else hooks.onRun?.(run, history);

@@ -12,6 +12,8 @@ import {
 import type { Verdict } from '../../checkers/core/verdict.js';
 import { SYSTEMS } from '../banks/registry.js';
 import { checkProgramRun } from '../features/courses/program/check-program.js';
+import { programOf } from '../features/courses/program/section.js';
+import { trialsOf } from '../features/services/definition/trials.js';
 import { ADMIN_CLIENT } from '../history/event.js';
 import type { History } from '../history/history.js';
 import { rememberHistorySecrets } from '../history/output-masking.js';
@@ -44,7 +46,7 @@ export function checkRun(
   budget?: TimeBudget,
 ): Pick<RunResult, 'checks' | 'unmet' | 'verdict' | 'asExpected'> {
   const expected = 'fail' in scenario.expect ? scenario.expect : scenario.expect.verdict;
-  const { checks, verdict, unmet } = scenario.program
+  const { checks, verdict, unmet } = programOf(scenario)
     ? { ...checkProgramRun(scenario, history, budget), unmet: [] }
     : checkOperations(scenario, history, stopped, overrides, onProgress, budget);
   const obligations = requireExpectedVerdict(verdict, expected, checks);
@@ -60,7 +62,7 @@ function checkOperations(
   budget: TimeBudget | undefined,
 ): Pick<RunResult, 'checks' | 'unmet' | 'verdict'> {
   // In trials, another checker would see acknowledged requests undone.
-  const { checkers = [] } = scenario.trials ? {} : overrides;
+  const { checkers = [] } = trialsOf(scenario) ? {} : overrides;
   const own = ownCheckersOf(scenario.definition);
   const listed = [
     ...scenario.checks.map((check) => ({

@@ -1,13 +1,15 @@
 import type { System } from '../banks/system/system.js';
 import { recordedScenarioSource } from '../features/clusters/outside/scenario.js';
+import { programOf } from '../features/courses/program/section.js';
 import type { WholeProgram } from '../features/courses/program/whole-program.js';
+import { listTrialRequests, trialsOf } from '../features/services/definition/trials.js';
 import { ADMIN_CLIENT, GIVEN_CLIENT } from '../history/event.js';
 import { GROUPED_HISTORY_FORMAT, type Header, HISTORY_FORMAT } from '../history/header.js';
 import { REVISION } from '../history/revision.js';
 import { traitsOf } from '../history/traits.js';
 import { usesStdio } from '../hosts/node-api/transport.js';
 import { conditionsOf, faultModelOf } from '../scenario/conditions.js';
-import { listTrialRequests, type PlannedNode, type Scenario } from '../scenario/scenario.js';
+import { type PlannedNode, type Scenario } from '../scenario/scenario.js';
 import { VERSION } from '../support/package-root.js';
 import { listStepOperations } from './expectations.js';
 import { recordSystem } from './recorded-system.js';
@@ -22,7 +24,7 @@ export function createRunHeader(
 ): Header {
   const nodes = scenario.nodes.map((node) => node.id);
   // Only the input of a whole program describes its bank.
-  const bank = scenario.program ? undefined : system;
+  const bank = programOf(scenario) ? undefined : system;
   const groups = bank?.groups?.(scenario.config, nodes);
   const { harness, services } = traitsOf(system.spec);
   const recorded = recordSystem(system);
@@ -77,12 +79,12 @@ export function scenarioClients(scenario: Scenario): string[] {
   if (scenario.workload !== undefined) {
     return Array.from({ length: scenario.workload.clients }, (_, index) => `c${index + 1}`);
   }
-  const names = new Set(scenario.trials?.clients);
+  const names = new Set(trialsOf(scenario)?.clients);
   for (const step of scenario.steps ?? []) {
     if ('together' in step) for (const { client } of step.together) names.add(client);
     else if ('client' in step) names.add(step.client);
   }
-  for (const { client } of listTrialRequests(scenario.trials)) names.add(client);
+  for (const { client } of listTrialRequests(trialsOf(scenario))) names.add(client);
   return [...names];
 }
 
@@ -99,7 +101,11 @@ export function listProcessClients(scenario: Scenario): string[] {
 }
 
 /** Returns what a host must run if the scenario is of a whole program. */
-export function wholeProgramOf({ program, nodes: [node] }: Scenario): WholeProgram | undefined {
+export function wholeProgramOf(scenario: Scenario): WholeProgram | undefined {
+  const {
+    nodes: [node],
+  } = scenario;
+  const program = programOf(scenario);
   return program && 'command' in node!.run
     ? { ...program, command: node.run.command, inheritEnv: node.run.inheritEnv }
     : undefined;

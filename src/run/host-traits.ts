@@ -1,4 +1,5 @@
 import type { System } from '../banks/system/system.js';
+import { clusterOf } from '../features/clusters/adapter/api/members.js';
 import type { FaultHost } from '../history/fault-kind-row.js';
 
 /** What a search needs to know about the host of its runs. */
@@ -35,7 +36,8 @@ const SIMULATED_SERVERS: HostTraits = {
 };
 
 /** Returns the traits of the host on which a system is explored, unless the user names a broker. Members are simulated only on request. */
-export function searchHostOf({ cluster }: System, wantsSimulation: boolean): HostTraits {
+export function searchHostOf(system: System, wantsSimulation: boolean): HostTraits {
+  const cluster = clusterOf(system);
   if (cluster === undefined) return SIMULATOR;
   return wantsSimulation ? SIMULATED_SERVERS : REAL_SERVERS;
 }

@@ -2,7 +2,6 @@ import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { CHECKERS } from '../../checkers/registry.js';
 import type { System } from '../banks/system/system.js';
-import { resolveMemberDate } from '../features/clusters/members/member-date.js';
 import type { History } from '../history/history.js';
 import { toStoredScenario } from '../history/revision.js';
 import { loadScenario } from '../scenario/load.js';
@@ -10,7 +9,7 @@ import { parseScenario } from '../scenario/parse.js';
 import type { ScenarioRegistries } from '../scenario/registries.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { ScenarioError } from '../scenario/scenario-error.js';
-import { resolveCommandPaths } from './command-paths.js';
+import { listPlannedRows, planOf, SECTIONS, withPlan } from '../scenario/section.js';
 import { openSystemFile, systemReference } from './open-system.js';
 
 /** The checkers, options and rules that a scenario may refer to. */
@@ -33,7 +32,10 @@ export function openScenario(
   registries = SCENARIO_CONTEXT,
 ): Scenario {
   const loaded = loadScenario(path, registries, system ?? ((file) => openNamedSystem(path, file)), config);
-  const scenario = loaded.kept === undefined ? loaded : withCommandsFrom(dirname(path), loaded);
+  const scenario = listPlannedRows(loaded, SECTIONS).reduce(
+    (one, { fromFile }) => fromFile?.(one, dirname(path)) ?? one,
+    loaded,
+  );
   if (system?.file === undefined) return scenario;
   // The history records the source, and a replay must not take the system that was replaced.
   return { ...scenario, source: { ...(scenario.source as object), system: systemReference(system) } };
@@ -46,42 +48,20 @@ function openNamedSystem(scenarioFile: string, name: string): System {
   throw new ScenarioError([{ file, line: 0, column: 0, message }]);
 }
 
-function withCommandsFrom(folder: string, scenario: Scenario): Scenario {
-  const nodes = scenario.nodes.map(({ id, run }) => {
-    const isFromFile = 'command' in run && run.where !== undefined;
-    return { id, run: isFromFile ? { ...run, command: resolveCommandPaths(run.command, folder) } : run };
-  });
-  return { ...scenario, nodes };
-}
-
 /**
  * Parses the scenario that is embedded in a history. A system file that it names is never loaded, so the caller must
  * pass that system. Throws ScenarioError if this version does not accept the scenario.
  */
 export function parseRecordedScenario(history: Pick<History, 'header'>, file: string, system?: System): Scenario {
-  const { adapterSimulator, date } = history.header;
   const scenario = parseScenario(
     JSON.stringify(toStoredScenario(history.header)),
     `the scenario in ${file}`,
     RECORDED_SCENARIO_CONTEXT,
     system,
   );
-  const { members: plan } = scenario;
-  return {
-    ...scenario,
-    // The system file may have chosen otherwise since, and `today` may be another day.
-    ...(plan && {
-      members: {
-        ...plan,
-        members: {
-          ...plan.members,
-          date: date && resolveMemberDate(date, 0),
-          adapterSimulator: adapterSimulator === 'native' ? 'native' : 'auto',
-        },
-      },
-    }),
-    // A history records one schedule, and a replay must not try others.
-    ...(scenario.kept && { kept: undefined }),
-    isRecorded: true,
-  };
+  let recorded: Scenario = { ...scenario, isRecorded: true };
+  for (const section of listPlannedRows(scenario, SECTIONS))
+    if (section.fromHistory)
+      recorded = withPlan(recorded, section, section.fromHistory(planOf(scenario, section), history.header));
+  return recorded;
 }

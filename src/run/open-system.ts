@@ -6,6 +6,7 @@ import { CHECKERS, isBuiltInChecker } from '../../checkers/registry.js';
 import { SYSTEMS } from '../banks/registry.js';
 import type { System } from '../banks/system/system.js';
 import type { SetupPlace } from '../features/clusters/adapter/api/members.js';
+import { clusterOf } from '../features/clusters/adapter/api/members.js';
 import { addMemberSecrets, addRequestSecrets } from '../features/clusters/members/cluster-layout.js';
 import { readServerVersion } from '../features/clusters/members/requirements.js';
 import { listSetupProblems } from '../features/clusters/members/setup-problems.js';
@@ -31,8 +32,8 @@ export function openSystemFile(path: string): System {
     file,
   };
   ownCheckersOf(system);
-  addMemberSecrets(system.cluster?.members);
-  addRequestSecrets(system.cluster?.requests);
+  addMemberSecrets(clusterOf(system)?.members);
+  addRequestSecrets(clusterOf(system)?.requests);
   systemsByPath.set(file, system);
   return system;
 }
@@ -96,8 +97,15 @@ export function toPortableScenario(scenario: Scenario): PortableScenario {
 
 export function fromPortableScenario(scenario: PortableScenario): Scenario {
   const definition = findSystem(scenario.definition)!;
-  // Each message to a worker brings a new copy of the members, but what is known about them is kept by their identity.
-  const section = definition.cluster?.members;
-  const isCopy = section !== undefined && isDeepStrictEqual(scenario.members?.members, section);
-  return { ...scenario, definition, ...(isCopy && { members: { ...scenario.members!, members: section } }) };
+  const plans = Object.entries(scenario.plans ?? {}).map(([name, plan]) => [
+    name,
+    withSharedParts(plan, definition.plans?.[name]),
+  ]);
+  return { ...scenario, definition, plans: Object.fromEntries(plans) };
+}
+
+/** Each message to a worker brings a new copy of what a plan has from the system, but caches know those parts by their identity. */
+function withSharedParts(plan: unknown, ofSystem: unknown): unknown {
+  const shared = Object.entries(ofSystem ?? {}).filter(([key, part]) => isDeepStrictEqual(Object(plan)[key], part));
+  return shared.length === 0 ? plan : { ...Object(plan), ...Object.fromEntries(shared) };
 }

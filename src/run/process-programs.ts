@@ -1,4 +1,5 @@
 import type { System } from '../banks/system/system.js';
+import { membersOf } from '../features/clusters/members/section.js';
 import { createLinkCommandFactory, createNativeLinkCommand } from '../features/simulators/lockstep/environment.js';
 import { runsNatively } from '../features/simulators/native/native-nodes.js';
 import type { NodeProgram } from '../hosts/node-api/program.js';
@@ -10,7 +11,7 @@ import { scenarioProcesses } from './header.js';
 export function simulatedPrograms(scenario: Scenario, system: System): SimulatorOptions['programs'] {
   const toLinkCommand = createLinkCommandFactory();
   return Object.fromEntries(
-    scenarioProcesses(scenario.members ? { ...scenario, nodes: [] } : scenario).map(({ id, run }) => {
+    scenarioProcesses(membersOf(scenario) ? { ...scenario, nodes: [] } : scenario).map(({ id, run }) => {
       if (!('command' in run)) return [id, builtInProgram(system, id, run)];
       return [
         id,

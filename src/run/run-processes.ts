@@ -1,3 +1,4 @@
+import { clusterOf } from '../features/clusters/adapter/api/members.js';
 import type { WireListener } from '../features/clusters/capture/live-decoding.js';
 import { mayLoseRequests } from '../features/clusters/capture/run-tap.js';
 import type { OutsideSystem } from '../features/clusters/outside/outside-system.js';
@@ -68,7 +69,7 @@ export async function runProcesses(
   const { external } = host as ProcessHostChoice;
   const system = scenario.definition;
   // The node of a system with members is their adapter.
-  const section = system.cluster?.members;
+  const section = clusterOf(system)?.members;
   const forAdapters = section && inheritForMember(section.inheritEnv);
   const nodes = scenarioProcesses(scenario).map((node) =>
     forAdapters && isSystemCommand(system, node.run) ? { ...node, inherited: forAdapters } : node,

@@ -8,6 +8,7 @@ import { omitStateTraffic, startTrafficCapture, writeTraffic } from '../features
 import { withOutsideSystem } from '../features/clusters/outside/scenario.js';
 import { chooseProxyUse } from '../features/clusters/setup/proxy-use.js';
 import { maskUnlessChecked } from '../features/courses/program/hosts/program-io.js';
+import { trialsOf } from '../features/services/definition/trials.js';
 import { joinTaps, type NetworkTap } from '../features/simulators/network/tap.js';
 import { readHistoryFile } from '../history/io/read.js';
 import { fileSink } from '../history/io/recorder/sinks.js';
@@ -90,7 +91,7 @@ export async function runScenario(
         ? undefined
         : (outcome.traffic ?? recorded?.readTraffic?.() ?? capture?.decode());
     if (captured === undefined) return result;
-    const traffic = scenario.trials ? omitStateTraffic(captured, log) : captured;
+    const traffic = trialsOf(scenario) ? omitStateTraffic(captured, log) : captured;
     writeTraffic(folder, traffic, log);
     return { ...result, traffic };
   } catch (error) {

@@ -17,6 +17,7 @@ import type { Verdict } from '../../checkers/core/verdict.js';
 import { isBuiltInProgram } from '../banks/registry.js';
 import { actsOnTraffic } from '../features/clusters/setup/proxy-use.js';
 import { warnUnreachedStalls } from '../features/simulators/stalls/plan.js';
+import { longStallsOf } from '../features/simulators/stalls/section.js';
 import { harnessOf } from '../history/event.js';
 import type { History } from '../history/history.js';
 import type { UnresolvedEvent } from '../history/references.js';
@@ -137,7 +138,9 @@ function noteUndrawn({ workload, definition }: Scenario, history: History): Obli
   });
 }
 
-function noteUnusedShares({ workload, longStalls }: Scenario, history: History): Obligation[] {
+function noteUnusedShares(scenario: Scenario, history: History): Obligation[] {
+  const { workload } = scenario;
+  const longStalls = longStallsOf(scenario);
   const { invoke, args } = clientOperationsOf(history);
   const crosses = () => invoke.some((_, i) => isBetweenGroups(history, args(i)));
   return [

@@ -2,6 +2,7 @@ import type { TimeBudget } from '../../checkers/core/checker.js';
 import { isBuiltInProgram } from '../banks/registry.js';
 import { mayLoseRequests, needsDecodedTraffic, startTrafficCapture } from '../features/clusters/capture/run-tap.js';
 import { epochOfDate } from '../features/clusters/members/member-date.js';
+import { membersOf } from '../features/clusters/members/section.js';
 import { findAdapterNeeds } from '../features/clusters/outside/scenario.js';
 import { createClusterSimulator } from '../features/clusters/simulated/cluster-simulator.js';
 import { explainCertificateDate } from '../features/clusters/supervision/certificate-date.js';
@@ -296,7 +297,7 @@ export function startSimulation(
   if (unsupported !== undefined) throw new NotSimulableError(`${scenario.file}: ${unsupported}`);
   const programs = simulatedPrograms(scenario, system);
   const nativeCommands = Object.values(programs).flatMap((program) => ('native' in program ? [program.command] : []));
-  const plan = scenario.members;
+  const plan = membersOf(scenario);
   const adapterSimulator = chooseAdapterSimulator(scenario);
   const timerSlack = chooseTimerSlack(scenario);
   const date = plan?.members.date;

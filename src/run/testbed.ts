@@ -34,9 +34,7 @@ export const nodesTestbed: Testbed = {
 
 export const TESTBEDS: Readonly<Record<string, Testbed>> = { nodes: nodesTestbed };
 
-export function testbedOf(scenario: Pick<Scenario, 'plans' | 'members' | 'outside' | 'program'>): Testbed {
-  if (scenario.program) return TESTBEDS.program!;
-  if (scenario.members ?? scenario.outside) return TESTBEDS.members!;
+export function testbedOf(scenario: Pick<Scenario, 'plans'>): Testbed {
   const section = listPlannedRows(scenario, SECTIONS).find(({ testbed }) => testbed !== undefined);
   return section === undefined ? nodesTestbed : TESTBEDS[section.testbed!]!;
 }

@@ -1,16 +1,22 @@
 import { findUnsupportedMemberFault, whyOnlySimulated } from '../features/clusters/members/requirements.js';
+import { membersOf } from '../features/clusters/members/section.js';
+import { outsideOf } from '../features/clusters/outside/section.js';
 import { actsOnTraffic, needsProxies, type ProxyNeeds, whyNoProxies } from '../features/clusters/setup/proxy-use.js';
 import { hidesHandlers } from '../features/simulators/native/native-nodes.js';
+import { listedStallsOf, longStallsOf } from '../features/simulators/stalls/section.js';
 import { traitsOf } from '../history/traits.js';
 import type { Scenario } from '../scenario/scenario.js';
 import type { FaultTrigger, UnsupportedHosts } from './faults/fault.js';
 import { findUnsupportedHosts } from './faults/host-support.js';
 import { FAULTS } from './faults/registry.js';
 
-type HostNeeds = ProxyNeeds & Pick<Scenario, 'definition' | 'stalls' | 'longStalls' | 'isRecorded' | 'live'>;
+type HostNeeds = ProxyNeeds & Pick<Scenario, 'definition' | 'plans' | 'isRecorded' | 'live'>;
 
 /** Returns whether running a history's scenario again would start an outside system or real servers. */
-export function needsRecordedCommands({ definition, outside, members }: HostNeeds, isSimulated: boolean): boolean {
+export function needsRecordedCommands(scenario: HostNeeds, isSimulated: boolean): boolean {
+  const { definition } = scenario;
+  const outside = outsideOf(scenario);
+  const members = membersOf(scenario);
   if (outside !== undefined) return true;
   // The stand-in for a history's system has members in its spec, but no plan for them.
   return members === undefined ? definition.spec.members !== undefined : !isSimulated;
@@ -18,14 +24,17 @@ export function needsRecordedCommands({ definition, outside, members }: HostNeed
 
 /** Returns an error message for an outside system or a fault that the host does not support, or undefined if it supports them all. */
 export function findUnsupportedFault(host: keyof UnsupportedHosts, scenario: HostNeeds): string | undefined {
-  const { faults, outside, members, stalls = [] } = scenario;
+  const { faults } = scenario;
+  const outside = outsideOf(scenario);
+  const members = membersOf(scenario);
+  const stalls = listedStallsOf(scenario) ?? [];
   if (scenario.isRecorded && needsRecordedCommands(scenario, host === 'sim'))
     return 'the run used an outside system, and the commands in a history are never run. Run the scenario file again.';
   if (outside !== undefined && host === 'sim')
     return members === undefined
       ? 'an outside system cannot be simulated, because it runs in real time. Run the scenario without --sim, or explore it with --nats.'
       : 'the commands, variables and proxies under "outside" exist only in real time. Remove them, or run the scenario without --sim.';
-  if ((stalls.length > 0 || scenario.longStalls) && host === 'nats')
+  if ((stalls.length > 0 || longStallsOf(scenario)) && host === 'nats')
     return `only the simulator can stall threads. ${REMEDY.nats}.`;
   const obstacle = host === 'nats' && needsProxies(scenario) ? whyNoProxies(scenario) : undefined;
   if (host === 'nats' && scenario.live !== undefined && faults.some(actsOnTraffic))

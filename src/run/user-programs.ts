@@ -1,3 +1,4 @@
+import { programOf } from '../features/courses/program/section.js';
 import { nodeArgvOf } from '../features/simulators/lockstep/hosted/node-script.js';
 import { hasNativeNodes } from '../features/simulators/native/native-nodes.js';
 import { usesStdio } from '../hosts/node-api/transport.js';
@@ -15,7 +16,7 @@ export function hasUserPrograms(scenario: Pick<Scenario, 'nodes' | 'client'>): b
 }
 
 /** Returns whether a worker can run a program in its own thread. It cannot under the native link, as with a cluster's adapter. */
-export function hasHostablePrograms(scenario: Pick<Scenario, 'nodes' | 'client' | 'simulator' | 'members'>): boolean {
+export function hasHostablePrograms(scenario: Pick<Scenario, 'nodes' | 'client' | 'simulator' | 'plans'>): boolean {
   return !hasNativeNodes(scenario) && userCommandsOf(scenario).some(nodeArgvOf);
 }
 
@@ -32,7 +33,7 @@ export function hasStallableNodes(scenario: Pick<Scenario, 'nodes' | 'simulator'
  * nothing to replace, or no reference implementation.
  */
 export function withReferencePrograms(scenario: Scenario): Scenario | undefined {
-  if (scenario.definition.program === undefined || scenario.program !== undefined) return undefined;
+  if (scenario.definition.program === undefined || programOf(scenario) !== undefined) return undefined;
   const { client, ...rest } = scenario;
   if (client === undefined && scenario.nodes.every(({ run }) => 'reference' in run)) return undefined;
   return {

@@ -1,6 +1,4 @@
-import type { System } from '../banks/system/system.js';
-import { nameGroupMembers } from '../features/clusters/adapter/api/members.js';
-import { conditionsOfFault, FAULT_KINDS, type FaultKind } from '../history/fault-kinds.js';
+import { conditionsOfFault } from '../history/fault-kinds.js';
 import type { Conditions, FaultModel } from '../history/header.js';
 import type { Scenario } from './scenario.js';
 
@@ -31,12 +29,4 @@ export function udpGuaranteesOf(scenario: Scenario) {
   const tolerated = faultModelOf(scenario);
   const caused = conditionsOf(scenario);
   return { isLossless: !tolerated.loss && !caused.loss, isOrdered: !tolerated.reordering && !caused.reordering };
-}
-
-/** Returns the members whose group lists a kind of fault, or one that it cannot occur without, under `withoutFaults`. */
-export function listSparedMembers({ cluster }: Pick<System, 'cluster'>, kind: FaultKind): string[] {
-  const kinds = [kind, ...(FAULT_KINDS[kind].search?.prerequisites ?? [])];
-  return Object.entries(cluster?.members.groups ?? {}).flatMap(([name, group]) =>
-    kinds.some((one) => group.withoutFaults?.includes(one)) ? nameGroupMembers(name, group) : [],
-  );
 }

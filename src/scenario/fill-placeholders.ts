@@ -7,10 +7,8 @@ import type { System } from '../banks/system/system.js';
 import { listSecrets, type Secret } from '../support/redact.js';
 import { restorePlaceholders } from '../support/secret-placeholders.js';
 import type { ScenarioDocument } from './document.js';
+import { SECTIONS } from './section.js';
 import type { YamlMap, YamlNode } from './yaml/tree.js';
-
-/** A command gets the secrets that its text names. Those of a history or a job are never run. */
-const COMMAND_SECTIONS = ['nodes', 'outside'];
 
 interface TextOrigin {
   system: System | undefined;
@@ -26,7 +24,7 @@ export function fillPlaceholders(
 ): YamlMap {
   const nodes = isFile ? Object(document.value.nodes) : {};
   const runs = [nodes, ...Object.values(nodes)].map((node) => Object(node).run);
-  const listed = [system?.node, system?.cluster?.members, ...runs].flatMap((one) => Object(one).inheritEnv ?? []);
+  const listed = [system?.node, system, ...runs].flatMap((one) => Object(one).inheritEnv ?? []);
   const named = listSecrets().filter(({ name, isWithheld }) => isOwnText || !isWithheld || listed.includes(name));
 
   function fillText(text: string, offset: number, secrets: readonly Secret[]): string {
@@ -44,7 +42,8 @@ export function fillPlaceholders(
       return typeof node.value === 'string' ? { ...node, value: fillText(node.value, node.start, secrets) } : node;
     if (node.kind === 'list') return { ...node, items: node.items.map((item) => fill(item, secrets)) };
     const entries = [...node.entries].map(([name, { key, value }]) => {
-      const isCommand = node === tree && COMMAND_SECTIONS.includes(name);
+      // A command gets the secrets that its text names. Those of a history or a job are never run.
+      const isCommand = node === tree && (name === 'nodes' || SECTIONS[name]?.hasCommands);
       return [fillText(name, key, secrets), { key, value: fill(value, isCommand ? listSecrets() : secrets) }] as const;
     });
     return { ...node, entries: new Map(entries) };

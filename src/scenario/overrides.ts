@@ -1,7 +1,6 @@
 import { traitsOf } from '../history/traits.js';
-import type { TrialTest } from '../history/trial-events.js';
 import { type Transport, usesStdio } from '../hosts/node-api/transport.js';
-import { maskSecrets, redactUrls } from '../support/redact.js';
+import { redactUrls } from '../support/redact.js';
 import { isPeer, type Scenario } from './scenario.js';
 import type { SimulatorChoice } from './simulator-choice.js';
 
@@ -54,7 +53,7 @@ export function listInheritedNames(
   ids: readonly string[] = nodes.map(({ id }) => id),
 ): string[] {
   const listed = nodes.flatMap(({ id, run }) => (ids.includes(id) && 'command' in run && run.inheritEnv) || []);
-  return [...new Set([...((definition.cluster?.members ?? definition.node)?.inheritEnv ?? []), ...listed])];
+  return [...new Set([...(definition.inheritEnv ?? definition.node?.inheritEnv ?? []), ...listed])];
 }
 
 /** Returns a copy of the scenario in which every node but the peers runs a mutant of the reference implementation. */
@@ -78,41 +77,11 @@ export function withClientCommand(scenario: Scenario, command: readonly string[]
   return { ...scenario, client: { command: [...command], ...(inheritEnv.length > 0 && { inheritEnv }) } };
 }
 
-/** Returns a copy of the scenario in which no goroutine stalls. */
-export function withoutStalls(scenario: Scenario): Scenario {
-  return { ...scenario, stalls: [], source: { ...documentOf(scenario), stalls: 'off' } };
-}
-
 /** Returns a copy of the scenario for another simulator. */
 export function withSimulator(scenario: Scenario, simulator: SimulatorChoice): Scenario {
   return { ...scenario, simulator, source: { ...documentOf(scenario), simulator } };
 }
 
-/** Returns a copy of the scenario with only the requests of one trial, which runs first. */
-export function withOnlyTrial({ lines: _lines, ...scenario }: Scenario, { list, index, name }: TrialTest): Scenario {
-  // The name may quote a key or a path, and the copy is written to a file that users commit.
-  const first = maskSecrets(name);
-  const trials = scenario.trials!;
-  const { races, breaks, first: _earlier, ...settings } = documentOf(scenario).trials as Record<string, unknown[]>;
-  return {
-    ...scenario,
-    trials: { ...trials, races: [], breaks: [], [list]: [trials[list][index]], first },
-    source: { ...documentOf(scenario), trials: { [list]: [{ races, breaks }[list][index]], first, ...settings } },
-  };
-}
-
-/** Returns a copy of the scenario that runs one of its tests first. With `fresh`, each trial gets fresh members. */
-export function withFirstTrial(
-  { lines: _lines, ...scenario }: Scenario,
-  first: string | undefined,
-  fresh = false,
-): Scenario {
-  const document = documentOf(scenario);
-  const settings = { ...(fresh && { fresh }), ...(first !== undefined && { first: maskSecrets(first) }) };
-  const source = { ...document, trials: { ...(document.trials as object), ...settings } };
-  return { ...scenario, trials: { ...scenario.trials!, ...settings }, source };
-}
-
-function documentOf(scenario: Scenario): Record<string, unknown> {
+export function documentOf(scenario: Scenario): Record<string, unknown> {
   return scenario.source as Record<string, unknown>;
 }

@@ -1,13 +1,8 @@
 import type { MoveRequest, ReshardRequest } from '../banks/system/resharding.js';
 import type { SetupRequest, System } from '../banks/system/system.js';
-import type { MembersPlan } from '../features/clusters/adapter/api/members.js';
-import type { OutsidePlan } from '../features/clusters/faults/outside-plan.js';
-import type { InputSettings } from '../features/courses/course/assignment.js';
-import type { WholeProgram } from '../features/courses/program/whole-program.js';
 import type { CheckRequest, FaultModel } from '../history/header.js';
 import type { DurationDistribution } from '../hosts/node-api/duration.js';
 import type { Body } from '../hosts/node-api/message.js';
-import type { ListedStall, LongStalls } from '../hosts/node-api/stalls.js';
 import type { Transport } from '../hosts/node-api/transport.js';
 import type { KeyDistribution } from '../run/clients/account-sampler.js';
 import type { PlannedFault, TriggerPattern, WaitCondition } from '../run/faults/fault.js';
@@ -36,20 +31,9 @@ export interface Scenario {
   config: Record<string, unknown>;
   /** The requests that precede the workload or the steps, and all faults. */
   given?: SetupRequest[];
-  /** Exactly one of `workload`, `steps` and `program` is set. */
+  /** At most one of `workload` and `steps` is set. Only a section can replace both. */
   workload?: ScenarioWorkload;
   steps?: ScenarioStep[];
-  /** If it is set, so is `steps`, which prepare the state that each trial starts from. */
-  trials?: ScenarioTrials;
-  /** Set if the command of the only node is a whole program. With `isGenerated`, each seed of a search generates the input. */
-  program?: Omit<WholeProgram, 'command'> & {
-    settings: InputSettings;
-    patterns?: string | undefined;
-    timeout: number;
-    /** Whether the user has set `timeout`, which makes it a requirement. */
-    isTimeoutStated: boolean;
-    isGenerated?: true;
-  };
   /** Set while a live run is in progress. Its steps are not known yet, so this lists the clients that they may use. */
   live?: { clients: string[]; hasAdmin: boolean };
   /** The optional features that the nodes must support, such as `migration`. Absent if there are none. */
@@ -63,13 +47,6 @@ export interface Scenario {
   faults: PlannedFault[];
   /** Overrides the system's fault model. See `faultModelOf`. */
   tolerates?: Partial<FaultModel>;
-  /** If set, goroutines stall only as listed. Otherwise they stall at random. */
-  stalls?: ListedStall[];
-  /** Set if the random stalls are rare and long. */
-  longStalls?: LongStalls;
-  outside?: OutsidePlan;
-  /** Set if the system has `members`, unless it is only the stand-in for a history's system. */
-  members?: MembersPlan;
   /** Set if the scenario was read from a history, which may come from anyone. Its commands are never executed. */
   isRecorded?: true;
   /** Set if `config` has settings from outside `file`, which a command must repeat to get the same run. */
@@ -81,36 +58,10 @@ export interface Scenario {
   limits: ScenarioLimits;
   /** Set if an earlier release wrote the scenario, whose seed may give another schedule today. See migrate.ts. */
   isMigrated?: true;
-  /** Set for a kept failure: the rule that it violated, the number of nearby schedules, and the faults that hit nothing. */
-  kept?: { rule: string; nearby: number; idle?: number[] } | undefined;
   /** What the keys that features own resolve to, by key. Read it with `planOf`. */
   plans?: Readonly<Record<string, unknown>>;
   /** The document as parsed, for the history's header. */
   source: unknown;
-}
-
-/** The requests that the checker `compare` examines. See the schema for each key. */
-export interface ScenarioTrials {
-  races: OperationStep[][];
-  breaks: OperationStep[];
-  reads: OperationStep[];
-  readsAfter?: OperationStep[];
-  wait?: number;
-  crashes?: 'none' | 'one';
-  keeps?: string[];
-  /** Whether a finding ends the crashes and the less promising races of its requests. */
-  brief?: boolean;
-  first?: string;
-  fresh?: boolean;
-  /** For a run that gets its requests later. No file has this key. */
-  clients?: string[];
-  /** Set if other members watch the serial runs for late changes meanwhile. No file has this key either. */
-  isWatchedElsewhere?: boolean;
-  maxSteps?: number;
-}
-
-export function listTrialRequests(trials: ScenarioTrials | undefined): OperationStep[] {
-  return trials ? [...trials.races.flat(), ...trials.breaks, ...trials.reads, ...(trials.readsAfter ?? [])] : [];
 }
 
 export function isPeer(run: NodeRun): run is { reference: true; peer: string } {

@@ -1,7 +1,10 @@
 import type { System } from '../banks/system/system.js';
+import type { Header } from '../history/header.js';
 import type { ScenarioDocument } from './document.js';
-import type { Scenario } from './scenario.js';
+import type { KnownNames } from './resolve/known-names.js';
+import type { OperationStep, PlannedNode, Scenario } from './scenario.js';
 import type { GrammarSchema } from './schema/definitions.js';
+import type { FieldPath } from './validate/field-error.js';
 
 /**
  * A key of a scenario that a feature owns. The parser turns its value into a plan, which only that feature reads.
@@ -12,21 +15,51 @@ import type { GrammarSchema } from './schema/definitions.js';
 export interface Section<Plan = unknown> {
   /** The key in the file, and in `Scenario.plans`. */
   name: string;
-  schema: GrammarSchema;
-  /** Called only if the key is present. The plan must be plain data, so that it can go to a worker. */
+  /** Absent if only a system can have the key. */
+  schema?: GrammarSchema;
+  /** Returns a stricter schema, if the system's operations or settings allow one. */
+  schemaFor?(system: System): GrammarSchema | undefined;
+  /** The key after which the schema, and thus the manual, lists this one. */
+  after?: string;
+  /** Whether the section applies to a scenario that lacks its key, for example because the system has it. */
+  isImplied?(document: ScenarioDocument, system: System | undefined): boolean;
+  /** Whether a scenario with this key needs neither a workload nor steps. */
+  replacesWorkload?: boolean;
+  /** Whether the value has shell commands, which get the secrets that they name. */
+  hasCommands?: boolean;
+  /** What the section decides in place of the scenario's own keys. */
+  fixed?: Partial<Pick<Scenario, 'config' | 'checks' | 'simulator'>>;
+  /** What holds unless the scenario has the key. */
+  defaults?: Pick<Scenario, 'steps'>;
+  /** Returns the names that the section adds for faults and steps. It is called before those are resolved. */
+  declare?(document: ScenarioDocument, system: System | undefined, config: Scenario['config'] | undefined): AddedNames;
+  /** The plan must be plain data, so that it can go to a worker. The value may have errors: see `document.isValid`. */
   resolve(document: ScenarioDocument, known: SectionContext): Plan | undefined;
+  /** Completes a scenario that was read from a file in `folder`. */
+  fromFile?(scenario: Scenario, folder: string): Scenario;
+  /** Returns the plan with which the run that has this header is repeated. */
+  fromHistory?(plan: Plan, header: Header): Plan | undefined;
   /** The name of the testbed that runs a scenario with this plan. */
   testbed?: string;
 }
 
+export type AddedNames = Partial<Pick<KnownNames, 'groups' | 'outside' | 'undeclared' | 'requests'>>;
+
 export interface SectionContext {
   /** Undefined if the scenario names no valid system. */
   system: System | undefined;
-  nodes: readonly string[];
+  nodes: readonly PlannedNode[];
+  /** Resolves a request that comes after all steps. It may refer to their results, and to that of `previous`. */
+  resolveRequest(step: Record<string, unknown>, path: FieldPath, previous?: OperationStep): OperationStep;
 }
 
 /** The core has no sections of its own. */
 export const SECTIONS: Readonly<Record<string, Section>> = {};
+
+/** Returns the sections that apply to a document. No other section takes part in its parsing. */
+export function listSections(document: ScenarioDocument, system: System | undefined): Section[] {
+  return Object.values(SECTIONS).filter((one) => one.name in document.value || one.isImplied?.(document, system));
+}
 
 /** Returns the scenario's plan for a section. Only the section's own feature and later ones may call this. */
 export function planOf<Plan>({ plans }: Pick<Scenario, 'plans'>, section: Section<Plan>): Plan | undefined {

@@ -1,8 +1,9 @@
 import { basename } from 'node:path';
 import type { Obligation } from '../../checkers/core/obligations/obligation.js';
+import { listTrialRequests, trialsOf } from '../features/services/definition/trials.js';
 import type { ScenarioDocument } from './document.js';
 import { parseCheckEntry } from './resolve/checks.js';
-import { listTrialRequests, type Scenario } from './scenario.js';
+import { type Scenario } from './scenario.js';
 import { formatFieldPath } from './system-file/source.js';
 import type { FieldPath } from './validate/field-error.js';
 
@@ -39,13 +40,11 @@ export function locateObligations(
 }
 
 /** Returns the parts of a scenario that results refer to by their position in its file. */
-export function locatedPartsOf({
-  steps = [],
-  emits = [],
-  finally: states = [],
-  targets = [],
-  trials,
-}: Pick<Scenario, 'steps' | 'emits' | 'finally' | 'targets' | 'trials'>): { where: string }[] {
+export function locatedPartsOf(
+  scenario: Pick<Scenario, 'steps' | 'emits' | 'finally' | 'targets' | 'plans'>,
+): { where: string }[] {
+  const { steps = [], emits = [], finally: states = [], targets = [] } = scenario;
+  const trials = trialsOf(scenario);
   const leaves = steps.flatMap((step): object[] => ('together' in step ? step.together : [step]));
   const requests = listTrialRequests(trials);
   return [...leaves, ...requests, ...emits, ...states, ...targets].filter(

@@ -77,7 +77,7 @@ const KNOWS_MEMBERS = [
   // The code that defines systems and traits.
   'src/run/host-traits.ts',
   'src/features/simulators/native/native-nodes.ts',
-  'src/features/clusters/outside/resolve.ts',
+  'src/features/clusters/outside/section.ts',
   'src/scenario/system-file',
   'src/history/traits.ts',
   // The code that chooses a run's host, assembles its parts, and hands work to those that exist.

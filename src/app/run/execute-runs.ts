@@ -1,5 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { RunCoverage } from '../../conform/report/conformance-run.js';
+import { membersOf } from '../../features/clusters/members/section.js';
+import { outsideOf } from '../../features/clusters/outside/section.js';
 import { occupiesFixedPorts } from '../../features/clusters/setup/proxy-use.js';
 import { canShareMembers, type SessionPool } from '../../features/services/perform/sessions/session-pool.js';
 import type { History } from '../../history/history.js';
@@ -78,7 +80,7 @@ export function executeRuns(
   context: AppContext,
   observer: RunObserver,
 ): Promise<{ interrupted: boolean; isCutShort: boolean }> {
-  const sharing = planned.filter(({ scenario }) => (scenario.outside ?? scenario.members)?.parallel === false);
+  const sharing = planned.filter(({ scenario }) => (outsideOf(scenario) ?? membersOf(scenario))?.parallel === false);
   if (jobs !== 1 && sharing.length > 1)
     throw new UsageError(
       (nameOf) =>

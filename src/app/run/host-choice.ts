@@ -1,3 +1,6 @@
+import { membersOf } from '../../features/clusters/members/section.js';
+import { programOf } from '../../features/courses/program/section.js';
+import { trialsOf } from '../../features/services/definition/trials.js';
 import { whyNoSimulator } from '../../features/simulators/native/availability.js';
 import { hasNativeNodes } from '../../features/simulators/native/native-nodes.js';
 import type { ExternalNodes } from '../../hosts/process/join/external-nodes.js';
@@ -25,8 +28,7 @@ export class UnsupportedHostError extends UsageError {}
  * TOUCHSTONE_NATS_URL, then the embedded broker. Throws UsageError if the scenario cannot run there.
  */
 export function chooseHost(
-  scenario: Pick<Scenario, 'file' | 'host' | 'faults' | 'outside' | 'members' | 'definition'> &
-    Partial<Pick<Scenario, 'nodes'>>,
+  scenario: Pick<Scenario, 'file' | 'host' | 'faults' | 'plans' | 'definition'> & Partial<Pick<Scenario, 'nodes'>>,
   options: HostFlags,
   env: Readonly<Record<string, string | undefined>>,
 ): HostChoice {
@@ -41,7 +43,7 @@ export function chooseHost(
 }
 
 function chooseSimulatorOrBroker(
-  scenario: Pick<Scenario, 'file' | 'host' | 'faults' | 'outside' | 'members' | 'definition' | 'trials' | 'isRecorded'>,
+  scenario: Pick<Scenario, 'file' | 'host' | 'faults' | 'plans' | 'definition' | 'isRecorded'>,
   options: HostFlags,
   env: Readonly<Record<string, string | undefined>>,
 ): HostChoice {
@@ -51,7 +53,7 @@ function chooseSimulatorOrBroker(
         `${nameOf('--sim')} cannot be combined with ${nameOf('--nats')}, because the simulator has no broker.`,
     );
   if (options.nats !== undefined) validateBroker(options.nats, '--nats');
-  if (scenario.host === 'sim' && options.nats !== undefined && scenario.members === undefined)
+  if (scenario.host === 'sim' && options.nats !== undefined && membersOf(scenario) === undefined)
     throw new UnsupportedHostError(
       (nameOf) => `${scenario.file} sets host: sim, so it cannot run with ${nameOf('--nats')}.`,
     );
@@ -61,7 +63,7 @@ function chooseSimulatorOrBroker(
     );
   // Trials aim at steps and not at times, so they mean the same on both hosts.
   const fallsBack = () =>
-    scenario.trials !== undefined &&
+    trialsOf(scenario) !== undefined &&
     !scenario.isRecorded &&
     !findUnsupportedFault('nats', scenario) &&
     whyNoSimulator() !== undefined;
@@ -82,15 +84,15 @@ export function externalNodesOf(host: HostChoice): readonly string[] {
   return host.kind === 'sim' ? [] : (host.external?.nodes ?? []);
 }
 
-type HostedScenario = Pick<Scenario, 'nodes' | 'client' | 'members' | 'simulator' | 'program'>;
+type HostedScenario = Pick<Scenario, 'nodes' | 'client' | 'plans' | 'simulator'>;
 
 /** Describes the host as a phrase, without any credentials in the broker's URL. */
 export function describeHostChoice(host: HostChoice, scenario?: HostedScenario): string {
   if (host.kind === 'sim') return scenario && hasNativeNodes(scenario) ? 'in native simulation' : 'in simulation';
   if (host.external !== undefined)
     return `${describeHostChoice({ kind: 'nats', broker: host.broker })} with external ${host.external.nodes.join(', ')}`;
-  if (scenario?.program !== undefined) return 'in real time';
-  if (scenario?.members !== undefined) return 'on real servers';
+  if ((scenario && programOf(scenario)) !== undefined) return 'in real time';
+  if ((scenario && membersOf(scenario)) !== undefined) return 'on real servers';
   if (scenario !== undefined && !needsBroker(scenario)) return 'over stdio';
   if (host.broker === 'embedded') return 'on the embedded broker';
   return host.broker === 'server' ? 'on nats-server' : `on ${withoutCredentials(host.broker)}`;

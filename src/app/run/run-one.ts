@@ -4,6 +4,7 @@ import { dirname, join, relative } from 'node:path';
 import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
 import { allowSnapshots, isDueToSnapshots, reviewSnapshots } from '../../features/clusters/simulated/snapshot-runs.js';
 import { countNearbySchedules } from '../../features/search/kept/nearby-schedule.js';
+import { trialsOf } from '../../features/services/definition/trials.js';
 import { confirmFinding, mergeDataFindings } from '../../features/services/perform/sessions/confirm-finding.js';
 import type { SessionPool } from '../../features/services/perform/sessions/session-pool.js';
 import { makeRoomFor, recordOnSharedMembers } from '../../features/services/perform/sessions/shared-run.js';
@@ -92,7 +93,9 @@ export async function runAndReport(
         pcap: request.pcap,
       };
       if (hostChoice.kind === 'sim') onProgress('starting');
-      publishWork({ stage: scenario.trials ? (scenario.trials.races.length > 0 ? 'races' : 'faults') : 'other' });
+      publishWork({
+        stage: trialsOf(scenario) ? (trialsOf(scenario)!.races.length > 0 ? 'races' : 'faults') : 'other',
+      });
       const snapshots =
         hooks.sharesStartups && hostChoice.kind === 'sim' ? allowSnapshots(scenario, 'dated') : undefined;
       const shared = await recordOnSharedMembers(scenario, hooks.sessions, options);
@@ -176,7 +179,7 @@ export function reportRun(
 ): Report {
   const { scenario } = result;
   const baseReport = buildRunReport(result, describeHostChoice(hostChoice, scenario), again, context.program);
-  const skipped = scenario.trials && request.checkers.length > 0 ? ['added checkers do not run on trials'] : [];
+  const skipped = trialsOf(scenario) && request.checkers.length > 0 ? ['added checkers do not run on trials'] : [];
   const dataFindings = mergeDataFindings(result, screened, hooks.knownFindings);
   const fullReport = {
     ...baseReport,

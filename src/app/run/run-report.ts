@@ -6,6 +6,7 @@ import { trafficOfRun } from '../../features/clusters/report/run-traffic.js';
 import { explainCertificateDate } from '../../features/clusters/supervision/certificate-date.js';
 import { findUntrustedSettings } from '../../features/clusters/supervision/foreign-config.js';
 import { comparedValuesOf } from '../../features/courses/program/output-notes.js';
+import { programOf } from '../../features/courses/program/section.js';
 import { addUnmatchedPatterns } from '../../features/courses/program/unmatched-patterns.js';
 import { explainServerErrors } from '../../features/services/report/server-errors.js';
 import { traitsOf } from '../../history/traits.js';
@@ -64,7 +65,7 @@ export function buildRunReport(
     onTrust: verdict.onTrust,
     exercise: verdict.exercise,
     ...(log && comparedValuesOf(log) !== undefined && { valuesCompared: comparedValuesOf(log) }),
-    ...(scenario.program && { isWholeProgram: true }),
+    ...(programOf(scenario) && { isWholeProgram: true }),
     unmet: result.unmet,
     ...(statistics && { statistics }),
     ...(broken !== undefined && { broken }),

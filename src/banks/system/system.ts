@@ -1,5 +1,4 @@
 import type { CustomChecker } from '../../../checkers/core/custom-checker.js';
-import type { MembersDefinition } from '../../features/clusters/adapter/api/members.js';
 import type {
   AssignmentCommand,
   AssignmentFile,
@@ -52,8 +51,10 @@ export interface System<Config = Record<string, unknown>> {
   file?: string;
   /** The commands and proxies that every scenario of the system gets. By default, the commands run in the folder of `file`. */
   outside?: OutsideSection & { folder?: string };
-  /** The real servers that Touchstone starts for each run. `spec.members` must describe them. */
-  cluster?: MembersDefinition;
+  /** What the keys of its file that features own compile to, by key. Only those features read it. */
+  plans?: Readonly<Record<string, unknown>>;
+  /** The caller's variables that the system's programs get, if `node` is not what runs them. */
+  inheritEnv?: readonly string[];
   /** The folder with the scenarios that `conform` runs. The default is `scenarios`, beside `file`. */
   scenarios?: string;
   /** The built-in system whose reference scenarios `conform` runs too. */

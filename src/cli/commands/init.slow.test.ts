@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { runCli } from '../../../test/support/cli/run-cli.js';
 import { PYTHON, testWithLanguages } from '../../../test/support/examples/languages.js';
 import { BANK_SYSTEMS, SYSTEMS } from '../../banks/registry.js';
+import { clusterOf } from '../../features/clusters/adapter/api/members.js';
 import { discardPooledProcesses } from '../../features/simulators/lockstep/pool.js';
 import { openScenario } from '../../run/open-scenario.js';
 import { openSystemFile } from '../../run/open-system.js';
@@ -144,7 +145,7 @@ test('--compose writes a file that names its marked lines, and reads secrets whe
     .replace(/UNFINISHED.*/, '');
   writeFileSync(system, text);
   expect((await runCli(['init', to, '--compose', compose])).err).toContain('exists already');
-  const { command, env, groups } = openSystemFile(system).cluster!.members;
+  const { command, env, groups } = clusterOf(openSystemFile(system))!.members;
   expect(command).toContain(String.raw` '''a'\''b'''`);
   expect(env).toMatchObject({ POSTGRES_PASSWORD: 'pw\\{name}', DATABASE_URL: '{first db:{url}}' });
   expect(groups!.db!.password).toBe('pw{name}');

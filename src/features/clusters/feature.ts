@@ -2,10 +2,13 @@ import type { Feature } from '../../feature.js';
 import { loseReply, loseRequest } from './faults/lose-reply.js';
 import { gracefulRestart, groupFailover, operatorAction, replace, upgrade, wipe } from './faults/operator.js';
 import { outsideCommand, proxyCut, proxyStall } from './faults/outside.js';
+import { membersSection } from './members/section.js';
+import { outsideSection } from './outside/section.js';
 import { membersTestbed } from './testbed/members-testbed.js';
 
 export const clustersFeature: Feature = {
   name: 'clusters',
+  sections: [membersSection, outsideSection],
   testbeds: [membersTestbed],
   faults: [
     outsideCommand,

@@ -1,7 +1,9 @@
 import type { Feature } from '../../feature.js';
+import { keptSection } from './kept/section.js';
 
 export const searchFeature: Feature = {
   name: 'search',
+  sections: [keptSection],
   commands: [
     {
       name: 'explore',

@@ -1,7 +1,9 @@
 import type { Feature } from '../../feature.js';
 import { compare } from './compare/checker.js';
+import { trialsSection } from './definition/trials.js';
 
 export const servicesFeature: Feature = {
   name: 'services',
+  sections: [trialsSection],
   checkers: [compare],
 };

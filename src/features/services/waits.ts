@@ -1,5 +1,6 @@
 import { parseDuration } from '../../hosts/node-api/duration.js';
 import type { Scenario } from '../../scenario/scenario.js';
+import { trialsOf } from './definition/trials.js';
 
 /**
  * Every wait of the service path, in ns. The patience is how long the service may take to recover. Simulated time is cheap, so
@@ -150,7 +151,7 @@ export function chooseTrialPace(scenario: Scenario, host: string): TrialPace {
   const isRealTime = host !== 'sim';
   const isHurried = isHurriedRun(scenario, host);
   const waits = serviceWaitsOf(isRealTime);
-  const { wait = Math.min(patience, waits.usual) } = scenario.trials!;
+  const { wait = Math.min(patience, waits.usual) } = trialsOf(scenario)!;
   const common = { ...waits, isRealTime, isHurried, wait, patience };
   if (!isRealTime) {
     const watch = { foreground: patience, background: patience };
@@ -184,9 +185,7 @@ export function toDryRunPace(pace: TrialPace, isQuiet: boolean): TrialPace {
  * Returns whether a scenario's trials are hurried: they use short waits, so a finding must be confirmed by a patient
  * run.
  */
-export function isHurriedRun(
-  { trials }: { trials?: { first?: string; fresh?: boolean } | undefined },
-  host: string,
-): boolean {
+export function isHurriedRun(scenario: Pick<Scenario, 'plans'>, host: string): boolean {
+  const trials = trialsOf(scenario);
   return host !== 'sim' && trials?.first === undefined && !trials?.fresh;
 }

@@ -1,7 +1,9 @@
 import type { Feature } from '../../feature.js';
 import { dropConnections, resetConnections, split } from './native/machine-fault.js';
+import { stallsSection } from './stalls/section.js';
 
 export const simulatorsFeature: Feature = {
   name: 'simulators',
+  sections: [stallsSection],
   faults: [resetConnections, dropConnections, split],
 };

@@ -5,11 +5,14 @@ import { findUnsupportedFault } from '../../run/unsupported-faults.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { quoteForSh } from '../../support/quote-for-sh.js';
 import { whyOnlySimulated } from '../clusters/members/requirements.js';
+import { membersOf } from '../clusters/members/section.js';
+import { trialsOf } from '../services/definition/trials.js';
 import { whyNoSimulator } from './native/availability.js';
 
 /** Throws NotSimulableError, with the commands that work instead, if this machine cannot simulate the scenario's members. */
 export function ensureMembersSimulable(scenario: Scenario): void {
-  const { members, file, definition, isRecorded } = scenario;
+  const { file, definition, isRecorded } = scenario;
+  const members = membersOf(scenario);
   const member = members?.nodes[0];
   const why = member && whyNoSimulator();
   if (why === undefined) return;
@@ -26,7 +29,9 @@ export function ensureMembersSimulable(scenario: Scenario): void {
 }
 
 /** Returns the note for a real-time run of a scenario that asks for the simulator. */
-export function noteRealTimeRun({ host, trials }: Scenario): string[] {
+export function noteRealTimeRun(scenario: Scenario): string[] {
+  const { host } = scenario;
+  const trials = trialsOf(scenario);
   if (host !== 'sim') return [];
   const meaning = trials
     ? 'Its trials aim at the same steps'

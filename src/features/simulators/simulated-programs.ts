@@ -14,7 +14,9 @@ import { addIfAbsent } from '../../support/collections.js';
 import { isWasmFile } from '../../support/executable-check.js';
 import { parseGoRunCommand } from '../../support/go-command.js';
 import { inheritForMember } from '../../support/inherited-variables.js';
+import { membersOf } from '../clusters/members/section.js';
 import { adviseJvmFlags } from '../clusters/simulated/jvm-advice.js';
+import { keptOf } from '../search/kept/section.js';
 import { ensureLanguageSupported } from './lockstep/unsupported-languages.js';
 import { rebuildGoModule } from './lockstep/wasi/go-modules.js';
 import { findNativeLink } from './native/build.js';
@@ -36,13 +38,17 @@ export function createProgramPreparer(
   const advised = new Set<string>();
 
   return function prepare(scenario, host): Scenario {
-    if (host.kind === 'sim' && scenario.members !== undefined) {
+    if (host.kind === 'sim' && membersOf(scenario) !== undefined) {
       prepareForMembers(scenario);
       // Other flags would change the schedule of a recorded or kept run.
-      const isPinned = scenario.isRecorded || scenario.kept !== undefined;
+      const isPinned = scenario.isRecorded || keptOf(scenario) !== undefined;
       const advice = isPinned
         ? undefined
-        : adviseJvmFlags(scenario.members, scenario.config, inheritForMember(scenario.members.members.inheritEnv));
+        : adviseJvmFlags(
+            membersOf(scenario)!,
+            scenario.config,
+            inheritForMember(membersOf(scenario)!.members.inheritEnv),
+          );
       if (advice !== undefined && addIfAbsent(advised, advice)) onNotice(advice);
     }
     for (const { run } of scenarioProcesses(scenario)) {

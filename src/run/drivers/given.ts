@@ -1,4 +1,5 @@
 import { memberTimeoutOf } from '../../features/clusters/adapter/api/members.js';
+import { membersOf } from '../../features/clusters/members/section.js';
 import { isUnserved, pauseBeforeRepeat } from '../../features/clusters/supervision/first-answer.js';
 import type { Settling } from '../../features/clusters/supervision/settling/settling.js';
 import { isUnavailableCode } from '../../history/error-codes.js';
@@ -36,7 +37,8 @@ export function runGiven(
   { session, context, settling, restoreStores }: GivenPorts,
   done: (failure?: string) => void,
 ): void {
-  const { given = [], limits, definition, members } = scenario;
+  const { given = [], limits, definition } = scenario;
+  const members = membersOf(scenario);
   const { nodes, accounts, config, operations, placement, now, schedule } = context;
   const results = context.results!;
   const shared = { nodes, accounts, config, at: nodes[0]!, client: GIVEN_CLIENT, amount: [1, 1] as const, state: {} };

@@ -1,7 +1,9 @@
 import { dirname, resolve } from 'node:path';
 import { messageContractOf } from '../../../checkers/more/protocol/body-schema.js';
 import { outsideTargetsOf } from '../../features/clusters/faults/outside-plan.js';
+import { outsideOf } from '../../features/clusters/outside/section.js';
 import { createMemberSupervisor } from '../../features/clusters/supervision/member-supervisor.js';
+import { trialsOf } from '../../features/services/definition/trials.js';
 import { harnessOf } from '../../history/event.js';
 import { rolesOf } from '../../history/groups.js';
 import { createLazyJson } from '../../history/json/lazy-json.js';
@@ -64,11 +66,11 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
     network: scenario.network,
     faults: scenario.faults,
     outside: run.outside,
-    outsideTargets: outsideTargetsOf(scenario.outside),
+    outsideTargets: outsideTargetsOf(outsideOf(scenario)),
     members,
     otherMembers: header.spec.members?.others,
     awaitsStart: scenario.given !== undefined,
-    mayAddFaults: (scenario.live ?? scenario.trials) !== undefined,
+    mayAddFaults: (scenario.live ?? trialsOf(scenario)) !== undefined,
     background: run.system.spec.background,
     ...(!traits.allowsUndeclaredNames && { knownTypes: new Set(messageContractOf(run.system.spec).messages.keys()) }),
     roles: rolesOf(header),

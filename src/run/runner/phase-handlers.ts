@@ -1,5 +1,6 @@
 import type { Resharder } from '../../banks/system/resharding.js';
 import { superviseProgram } from '../../features/courses/program/supervise-program.js';
+import { trialsOf } from '../../features/services/definition/trials.js';
 import { runTrials } from '../../features/services/perform/rounds/run-trials.js';
 import { markBeforePreparation, undoPreparation } from '../../features/services/perform/trial/unserved-requests.js';
 import { ADMIN_CLIENT, GIVEN_CLIENT } from '../../history/event.js';
@@ -38,7 +39,7 @@ const working: PhaseHandler = {
       components.relay.startFaults();
       return active.driver.takeOver(trialPortsOf(active, context), () => endTrials(active));
     }
-    if (run.scenario.trials === undefined) startWithGiven(active, context);
+    if (trialsOf(run.scenario) === undefined) startWithGiven(active, context);
     else markBeforePreparation(trialPortsOf(active, context), () => startWithGiven(active, context));
   },
   leave({ driver, isDriverDone }) {
@@ -69,7 +70,7 @@ function startDriver(active: ActiveRun, context: DriverContext): void {
   if (active.run.scenario.workload?.episodes === undefined) active.components.relay.startFaults();
   active.driver.start(context, () => {
     active.isDriverDone = true;
-    if (active.run.scenario.trials)
+    if (trialsOf(active.run.scenario))
       active.trialStage = runTrials(trialPortsOf(active, context), () => endTrials(active));
     else awaitPlannedFaults(active, () => active.run.advanceTo('settling'));
   });

@@ -30,8 +30,6 @@ export function resolveChecks(
   configuredOptions: SystemSpec['checkOptions'] = {},
   isRecorded = false,
 ): Checks {
-  // Any other check would see acknowledged requests undone.
-  if ('trials' in document.value) return ['compare', 'protocol'].map((name) => ({ name, options: {}, named: false }));
   const raw = (document.value.checks ?? ['default']) as CheckEntry[];
   const seen = new Set<string>();
   const defaultOptions = (name: string) => ({ ...system?.spec.checkOptions?.[name], ...configuredOptions[name] });

@@ -1,7 +1,8 @@
 import type { System } from '../../banks/system/system.js';
 import type { ScenarioDocument } from '../document.js';
 import type { ExpectedPublications } from '../scenario.js';
-import { type KnownNames, resolveTriggerPattern } from './triggers.js';
+import { type KnownNames } from './known-names.js';
+import { resolveTriggerPattern } from './triggers.js';
 import { resolveValueRule } from './value-rules.js';
 
 export function resolveEmits(

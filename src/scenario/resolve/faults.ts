@@ -1,28 +1,23 @@
 import type { System } from '../../banks/system/system.js';
-import { whyNoFailover } from '../../features/clusters/adapter/api/failover.js';
-import { whyNoUpgrade } from '../../features/clusters/adapter/api/upgrade.js';
-import {
-  checkWireFault,
-  resolveHoldTiming,
-  resolveWirePattern,
-} from '../../features/clusters/definition/wire-patterns.js';
 import { isOperatorKind } from '../../history/fault-kinds.js';
 import { BUSIEST, FOLLOWER } from '../../run/faults/dynamic-targets.js';
-import { type Fault, FaultError, isTrafficPattern, type PlannedFault } from '../../run/faults/fault.js';
+import {
+  type Fault,
+  FaultError,
+  type FaultTrigger,
+  isTrafficPattern,
+  isWirePattern,
+  type PlannedFault,
+} from '../../run/faults/fault.js';
 import { findUnsupportedHosts, resolveFaultEntry } from '../../run/faults/host-support.js';
 import type { ScenarioDocument } from '../document.js';
 import { isSpanSchema } from '../schema/definitions.js';
 import { FAULT_TIMING_SCHEMAS } from '../schema/faults.js';
 import type { FieldPath } from '../validate/field-error.js';
 import { suggestionField } from '../validate/unknown-name.js';
-import { resolvePositiveDuration, resolveSpan } from './durations.js';
-import {
-  type KnownNames,
-  resolveMessagePattern,
-  resolveStepTrigger,
-  resolveTrigger,
-  resolveTriggerPattern,
-} from './triggers.js';
+import { resolveDuration, resolvePositiveDuration, resolveSpan } from './durations.js';
+import { type KnownNames } from './known-names.js';
+import { resolveMessagePattern, resolveStepTrigger, resolveTrigger, resolveTriggerPattern } from './triggers.js';
 
 type RawMap = Record<string, unknown>;
 
@@ -46,7 +41,7 @@ export function resolveFaults(
     const aliases = path[0] === 'steps' ? aliasesBefore(steps, path[1] as number) : [];
     const planned = resolveFault(document, registry, { ...names, aliases }, entry, path);
     if (planned === undefined) return [];
-    checkWireFault(document, planned, registry[planned.fault]!.lasting, path);
+    names.requests?.check(document, planned, registry[planned.fault]!.lasting, path);
     return [{ number: i + 1, ...planned }];
   });
 }
@@ -69,21 +64,10 @@ export function checkFaultsInEpisodes(
   }
 }
 
-/** Returns why the system file rules out some of an operator's faults. What the adapter lacks shows only when it is loaded. */
-export function findUndeclaredFaults(
-  { value }: ScenarioDocument,
-  system: System | undefined,
-  config: RawMap | undefined,
-): KnownNames['undeclared'] {
-  // The stand-in for a history's system has no section.
-  const section = system?.cluster?.members;
+/** Returns why the system rules out a wipe, if it does. */
+export function whyNoWipe({ value }: ScenarioDocument, system: System | undefined): string | undefined {
   const mayWipe = system === undefined || (Object(value.tolerates).wipe ?? system.spec.tolerates.wipe);
-  const groups = Object.keys(section?.groups ?? {});
-  return {
-    ...Object.fromEntries(groups.map((name) => [`failover ${name}`, whyNoFailover(section!, name)])),
-    upgrade: section && config && whyNoUpgrade(section, config),
-    wipe: mayWipe ? undefined : 'the system does not promise to survive it. If it does, add "tolerates: {wipe: true}"',
-  };
+  return mayWipe ? undefined : 'the system does not promise to survive it. If it does, add "tolerates: {wipe: true}"';
 }
 
 export function isFaultStep(step: unknown): boolean {
@@ -116,9 +100,9 @@ function resolveFault(
   const lasts = entry.for === undefined ? undefined : resolvePositiveDuration(document, [...path, 'for'], entry.for);
   const holdsTrigger = fault.selectsRequests === 'when';
   if (!holdsTrigger) checkScope(document, fault, entry, path);
-  const resolveOnly = fault.selectsRequests === 'only' ? resolveWirePattern : resolveMessagePattern;
+  const resolveOnly = fault.selectsRequests === 'only' ? names.requests?.resolve : resolveMessagePattern;
   const only =
-    entry.only === undefined ? undefined : resolveOnly(document, names, entry.only as RawMap, [...path, 'only']);
+    entry.only === undefined ? undefined : resolveOnly?.(document, names, entry.only as RawMap, [...path, 'only']);
   const until =
     entry.until === undefined
       ? undefined
@@ -146,6 +130,28 @@ function resolveFault(
     ...(stream !== undefined && { stream: stream as number }),
     ...(isFromStep && { entry: withoutTiming }),
   };
+}
+
+/** A hold begins as one request or its reply is sent, and its value is its duration. */
+function resolveHoldTiming(
+  document: ScenarioDocument,
+  entry: Record<string, unknown>,
+  trigger: FaultTrigger,
+  path: FieldPath,
+): Pick<PlannedFault, 'trigger' | 'lasts'> | undefined {
+  const when = 'when' in trigger ? trigger.when : undefined;
+  const extra = ['for', 'until', 'only', 'after', 'arrived'].find((key) => key in { ...entry, ...when });
+  if (when !== undefined && isWirePattern(when) && extra === undefined) {
+    const lasts = resolveDuration(document, [...path, 'hold'], entry.hold);
+    return { trigger: { ...trigger, when: { nth: 1, ...when } }, lasts };
+  }
+  document.report({
+    path: [...path, 'hold'],
+    key: true,
+    message: extra ? `hold cannot have "${extra}"` : 'hold needs a statement, command or subject under "when"',
+    expected: 'a fault such as {when: {message: UPDATE stock}, hold: 400ms}',
+  });
+  return undefined;
 }
 
 /** Only a fault with `when` has a sender, and only a message has a receiver. */

@@ -1,9 +1,4 @@
 import type { ConfigError, GivenList, System } from '../../banks/system/system.js';
-import { nameMembersByGroup } from '../../features/clusters/adapter/api/members.js';
-import { outsideTargetsOf } from '../../features/clusters/faults/outside-plan.js';
-import { resolveOutsideAndMembers } from '../../features/clusters/outside/resolve.js';
-import { resolveProgram } from '../../features/courses/program/resolve.js';
-import { resolveStalls } from '../../features/simulators/stalls/resolve.js';
 import { ADMIN_CLIENT, GIVEN_CLIENT, HARNESS, INVARIANT_KINDS, NODE_KINDS } from '../../history/event.js';
 import { isOperatorKind } from '../../history/fault-kinds.js';
 import { holdersOf, rolesOf } from '../../history/groups.js';
@@ -16,10 +11,11 @@ import { withoutMatchingDigest } from '../plan-digest.js';
 import type { CompleteRegistries } from '../registries.js';
 import type { Scenario, ScenarioLimits } from '../scenario.js';
 import { DEFAULT_PATIENCE } from '../scenario.js';
+import { type AddedNames, listSections, type Section, type SectionContext } from '../section.js';
 import { resolveChecks, resolveExpectation } from './checks.js';
 import { resolveDuration, resolvePositiveDuration, resolveSpan, ZERO_SPAN } from './durations.js';
 import { resolveEmits } from './emits.js';
-import { checkFaultsInEpisodes, findUndeclaredFaults, resolveFaults } from './faults.js';
+import { checkFaultsInEpisodes, resolveFaults, whyNoWipe } from './faults.js';
 import { findRequiredFeatures, hasResharding } from './features.js';
 import { resolveFinally } from './final-states.js';
 import { withMovingClients } from './moving-clients.js';
@@ -44,8 +40,9 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
   const nodes = resolveNodeIds(document, traits, members);
   const hasAdmin = hasResharding(document);
   const clients = [...resolveClientIds(document, nodes), ...(hasAdmin ? [ADMIN_CLIENT] : [])];
-  // A whole program is one node, which the configuration of its bank does not describe.
-  const config = 'program' in value ? undefined : resolveConfig(document, system, nodes);
+  const sections = listSections(document, system);
+  const fixed: Section['fixed'] & object = Object.assign({}, ...sections.map((section) => section.fixed));
+  const config = fixed.config ? undefined : resolveConfig(document, system, nodes);
   const accounts = config && system ? Object.keys(system.accounts(config, nodes)) : undefined;
   const groups = config && system?.groups?.(config, nodes);
   const known = groups && holdersOf({ groups, nodes, spec: system!.spec });
@@ -53,7 +50,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
   const clusters = () => accounts && accountsByCluster(accounts, holders);
   const workload = document.isValid(['workload']) ? resolveWorkload(document, system, nodes, clusters) : undefined;
   const roles = system === undefined ? {} : rolesOf({ spec: system.spec, ...(groups && { groups }) });
-  const plans = resolveOutsideAndMembers(document, system, nodes);
+  const added: AddedNames = Object.assign({}, ...sections.map((one) => one.declare?.(document, system, config)));
   const names = {
     nodes: [...nodes, ...(members?.others ?? [])],
     clients,
@@ -68,9 +65,9 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     allowsUndeclaredNames: traits.allowsUndeclaredNames,
     partitionsDrop: traits.partitionsDrop,
     host: value.host,
-    groups: nameMembersByGroup(plans.members?.members),
-    outside: outsideTargetsOf(plans.outside),
-    undeclared: findUndeclaredFaults(document, system, config),
+    groups: {},
+    ...added,
+    undeclared: { ...added.undeclared, wipe: whyNoWipe(document, system) },
     traits,
   };
   const features = findRequiredFeatures(document, system);
@@ -79,9 +76,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     ({ index: _index, user: _user, ...request }) => request,
   );
   if (system !== undefined) validateGiven(document.report, givenEntries, system.operations);
-  if (given.length > 0 && 'program' in value)
-    document.report({ path: ['given'], key: true, message: 'a whole program gets no requests' });
-  const stepsAndTrials = resolveSteps(document, {
+  const { steps, resolveRequest } = resolveSteps(document, {
     earlier: new Set(given.flatMap(({ operation }, i) => [operation, `${GIVEN_CLIENT}-${i + 1}`])),
     known: names,
     roles,
@@ -94,7 +89,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
       names.events,
       // The faults of an outside system reserve their names only in scenarios that have one, and an operator's never do.
       Object.values(registries.faults).flatMap(({ name, outside }) =>
-        (outside && !plans.outside) || isOperatorKind(name) ? [] : name,
+        (outside && !names.outside) || isOperatorKind(name) ? [] : name,
       ),
       names.outside?.faults ?? [],
       names.outside?.proxies ?? [],
@@ -108,7 +103,9 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     mayMigrate: features.includes(MIGRATION_FEATURE),
     allowUnknownNames: registries.allowUnknownNames === true,
   });
-  requireWorkloadOrSteps(document);
+  const plannedNodes = resolveNodes(document, nodes, system);
+  const plans = resolvePlans(document, sections, { system, nodes: plannedNodes, resolveRequest });
+  requireWorkloadOrSteps(document, sections);
   // A recorded scenario has run already, so it is too late to refuse it.
   const current = registries.allowUnknownNames ? undefined : system;
   const emits = resolveEmits(document, names, current);
@@ -119,17 +116,14 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     (config === undefined || system?.isDefaultCheck?.(check, config) !== false);
   const checkOptions = config && system?.checkOptionsFor?.(config);
   const checks = document.isValid(['checks'])
-    ? resolveChecks(document, system, isRelevant, checkOptions, current === undefined)
+    ? (fixed.checks ?? resolveChecks(document, system, isRelevant, checkOptions, current === undefined))
     : [];
   const tolerates = value.tolerates as Scenario['tolerates'];
   const mayReorder = tolerates?.reordering ?? system?.spec.tolerates.reordering;
   const delaysReorder = traits.delaysReorder && mayReorder === true;
   const network = document.isValid(['network']) ? resolveNetwork(document, delaysReorder) : undefined;
   const targets = resolveTargets(document, checks);
-  const plannedNodes = resolveNodes(document, nodes, system);
-  const program = resolveProgram(document, system, plannedNodes);
-  const simulator = program ? 'native' : (value.simulator as Scenario['simulator']);
-  const stalls = resolveStalls(document, nodes);
+  const simulator = fixed.simulator ?? (value.simulator as Scenario['simulator']);
   const faults = resolveFaults(document, registries.faults, names);
   // A stored history must still open.
   if (workload?.episodes && !registries.allowUnknownNames) checkFaultsInEpisodes(document, faults, workload.episodes);
@@ -147,8 +141,8 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     config: config ?? {},
     ...(given.length > 0 && { given }),
     ...(workload && { workload }),
-    ...stepsAndTrials,
-    ...(program && { program }),
+    ...Object.assign({}, ...sections.map(({ defaults }) => defaults)),
+    ...(steps && { steps }),
     ...(features.length > 0 && { features }),
     ...resolveRequirements(document, current),
     ...(emits && { emits }),
@@ -157,15 +151,13 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     faults,
     ...(tolerates && { tolerates }),
     ...(simulator && { simulator }),
-    ...stalls,
-    ...plans,
+    plans,
     checks,
     expect: resolveExpectation(document, checks),
     ...(targets && { targets }),
     limits: document.isValid(['limits'])
       ? resolveLimits(document, system?.limits, config && system?.maxIdleMs?.(config), traits.hasShortTimeout)
       : DEFAULT_LIMITS,
-    ...(value.kept !== undefined && { kept: value.kept as Scenario['kept'] }),
     source: withoutMatchingDigest(value.scenario === undefined ? { scenario: name, ...value } : value),
   });
 }
@@ -175,6 +167,11 @@ const DEFAULT_INBOX = 2e6;
 /** The clients of an isolated member must get to send several requests during one partition. */
 const SHORT_TIMEOUT = 2e9;
 const DEFAULT_LIMITS: ScenarioLimits = { quiet: 500e6, settle: 30e9, timeout: 5e9, start: 10e9 };
+
+function resolvePlans(document: ScenarioDocument, sections: readonly Section[], known: SectionContext) {
+  const plans = sections.map((section) => [section.name, section.resolve(document, known)] as const);
+  return Object.fromEntries(plans.filter(([, plan]) => plan !== undefined));
+}
 
 function resolveConfig(
   document: ScenarioDocument,
@@ -207,7 +204,7 @@ function configWithConsistency(document: ScenarioDocument, system: Pick<System, 
   return { ...config, consistency };
 }
 
-function requireWorkloadOrSteps(document: ScenarioDocument): void {
+function requireWorkloadOrSteps(document: ScenarioDocument, sections: readonly Section[]): void {
   const { workload, steps } = document.value;
   if (workload !== undefined && steps !== undefined) {
     const path = ['steps'];
@@ -219,7 +216,8 @@ function requireWorkloadOrSteps(document: ScenarioDocument): void {
     });
   }
   if (
-    !['workload', 'steps', 'program', 'trials'].some((key) => key in document.value) &&
+    !['workload', 'steps'].some((key) => key in document.value) &&
+    !sections.some(({ replacesWorkload }) => replacesWorkload) &&
     !hasMisspelledSection(document)
   ) {
     document.report({

@@ -1,5 +1,4 @@
 import type { System } from '../../banks/system/system.js';
-import { resolveTrials } from '../../features/services/definition/resolve-trials.js';
 import { GIVEN_CLIENT, ID_PATTERN } from '../../history/event.js';
 import type { Group } from '../../history/header.js';
 import { listReferences } from '../../history/references.js';
@@ -13,6 +12,7 @@ import type { ScenarioDocument } from '../document.js';
 import type { AllowedOutcome, OperationStep, ProbeStep, Scenario, ScenarioStep, ValueRule } from '../scenario.js';
 import { STEP_OUTCOMES } from '../schema/steps.js';
 import { MAX_SCENARIO_CLIENTS } from '../schema/workload.js';
+import { type SectionContext } from '../section.js';
 import type { FieldPath } from '../validate/field-error.js';
 import { unknownNameFields } from '../validate/unknown-name.js';
 import { resolveDuration } from './durations.js';
@@ -51,14 +51,12 @@ interface StepContext extends UntilContext {
   faults: Map<number | string, number>;
 }
 
-/** Resolves the steps and trials that passed schema validation. */
+/** Resolves the steps that passed schema validation. */
 export function resolveSteps(
   document: ScenarioDocument,
   about: Omit<StepContext, 'document' | 'names' | 'faults' | 'aliases'>,
-): Pick<Scenario, 'steps' | 'trials'> {
-  const hasTrials = 'trials' in document.value && document.isValid(['trials']);
-  const raw = document.value.steps ?? (hasTrials ? [] : undefined);
-  if (!Array.isArray(raw)) return {};
+): { steps: Scenario['steps']; resolveRequest: SectionContext['resolveRequest'] } {
+  const raw = Array.isArray(document.value.steps) ? document.value.steps : [];
   const context: StepContext = { ...about, document, names: new Set(), faults: new Map(), aliases: new Map() };
   const listed = Array.isArray(document.value.faults) ? document.value.faults.length : 0;
   for (const [i, step] of raw.entries()) if (isFaultStep(step)) context.faults.set(i, listed + context.faults.size + 1);
@@ -67,14 +65,13 @@ export function resolveSteps(
     checkInvalidStep(context, Object(step), ['steps', i]);
     return [];
   });
-  // Each trial is rolled back, so none can refer to the result of another. A request can refer only to the one that it follows.
-  const resolveTrialRequest = (step: RawMap, path: FieldPath, previous?: OperationStep) =>
+  const resolveRequest = (step: RawMap, path: FieldPath, previous?: OperationStep) =>
     resolveOperation(
       { ...context, earlier: new Set([...context.earlier, ...(previous ? [previous.operation] : [])]) },
       step,
       path,
     );
-  return { steps, ...(hasTrials && { trials: resolveTrials(document, about.system, resolveTrialRequest) }) };
+  return { steps: Array.isArray(document.value.steps) ? steps : undefined, resolveRequest };
 }
 
 /** Reports the unknown nodes of a step that has other errors, so that its author can correct all of them at once. */

@@ -1,18 +1,12 @@
 import { compilePrintPattern } from '../../features/clusters/adapter/api/prints.js';
-import {
-  namesDecodedRequest,
-  resolveWirePattern,
-  resolveWireQualifiers,
-} from '../../features/clusters/definition/wire-patterns.js';
-import type { SystemTraits } from '../../history/traits.js';
 import type { DiskCall } from '../../hosts/node-api/machine-faults.js';
 import type {
   Fault,
   FaultCondition,
-  FaultTargets,
   FaultTrigger,
   MessagePattern,
   PacketKind,
+  TrafficPattern,
   TriggerPattern,
 } from '../../run/faults/fault.js';
 import { isTrafficPattern } from '../../run/faults/fault.js';
@@ -21,24 +15,11 @@ import type { FieldError, FieldPath } from '../validate/field-error.js';
 import { describeChoices } from '../validate/phrases.js';
 import { unknownNameFields } from '../validate/unknown-name.js';
 import { resolveDuration } from './durations.js';
+import { type KnownNames } from './known-names.js';
 
 /** Resolves when a fault begins, and the patterns that match what nodes do. */
 
 type RawMap = Record<string, unknown>;
-
-/** The names that a fault or a message pattern may use. */
-export interface KnownNames extends FaultTargets {
-  /** The system's message types and local event kinds. Both are empty if the system is unknown. */
-  messages: readonly string[];
-  events: readonly string[];
-  services: readonly string[];
-  /** True if nodes may also use types and kinds of their own. */
-  allowsUndeclaredNames?: boolean | undefined;
-  /** True if role names cannot be checked, because they depend on a configuration that has errors. */
-  areRolesUnknown: boolean;
-  host: unknown;
-  traits?: SystemTraits | undefined;
-}
 
 export function resolveStepTrigger(
   document: ScenarioDocument,
@@ -98,7 +79,7 @@ function resolveCondition(
     return {
       ...resolveTriggerPattern(document, names, when, path),
       ...(when.arrived === true && { arrived: true }),
-      ...resolveWireQualifiers(document, names, when, path),
+      ...resolveRequestQualifiers(document, names, when, path),
       ...times,
     };
   const others = ['event', 'message', 'prints', 'stall', 'packet', ...(key === 'packet' ? ['node'] : ['from', 'to'])];
@@ -126,6 +107,19 @@ function resolveCondition(
   };
 }
 
+function resolveRequestQualifiers(
+  document: ScenarioDocument,
+  names: KnownNames,
+  { replied, following }: TrafficPattern,
+  path: FieldPath,
+): TrafficPattern {
+  const anchor = following && {
+    ...following,
+    ...names.requests?.resolve(document, names, following, [...path, 'following']),
+  };
+  return { ...(replied && { replied }), ...(anchor && { following: anchor }) };
+}
+
 /** Checks the keys that refine a trigger, or that only some systems have. */
 function checkQualifiers(document: ScenarioDocument, names: KnownNames, when: RawMap, path: FieldPath): void {
   const { traits } = names;
@@ -141,7 +135,7 @@ function checkQualifiers(document: ScenarioDocument, names: KnownNames, when: Ra
       '"handling" selects disk calls of the workload',
       'a call next to it, such as disk: sync, and no "startup"',
     );
-  for (const key of namesDecodedRequest(names, when) ? [] : ['replied', 'following'])
+  for (const key of names.requests?.includes(names, when) ? [] : ['replied', 'following'])
     reject(key, `"${key}" applies only to the requests of members`, 'a request next to it, such as message: COMMIT');
   if (when.arrived) reject('replied', '"replied" and "arrived" cannot be combined', 'one of the two');
   if (!hasPackets) reject('packet', 'only members exchange packets', 'a message, such as when: {message: TYPE}');
@@ -238,7 +232,7 @@ export function resolveMessagePattern(
   raw: RawMap,
   path: FieldPath,
 ): MessagePattern {
-  if (namesDecodedRequest(names, raw)) return resolveWirePattern(document, names, raw, path);
+  if (names.requests?.includes(names, raw)) return names.requests.resolve(document, names, raw, path);
   const pattern: MessagePattern = {};
   const participants = [...names.nodes, ...names.clients, ...names.services, ...(names.aliases ?? [])];
   if (raw.message !== undefined)

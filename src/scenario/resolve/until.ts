@@ -3,7 +3,7 @@ import type { ScenarioDocument } from '../document.js';
 import type { ScenarioStep } from '../scenario.js';
 import type { FieldPath } from '../validate/field-error.js';
 import { unknownNameFields } from '../validate/unknown-name.js';
-import type { KnownNames } from './triggers.js';
+import type { KnownNames } from './known-names.js';
 import { resolveTriggerPattern } from './triggers.js';
 
 type RawMap = Record<string, unknown>;

@@ -110,3 +110,22 @@ export const SHARE_SCHEMA: GrammarSchema = {
   ],
   examples: ['10%', '0.1'],
 };
+
+/** A key that a feature adds to a map of the core. */
+export interface AddedKey {
+  name: string;
+  schema: GrammarSchema;
+  /** The key that it follows. The default is the last one. */
+  after?: string | undefined;
+}
+
+/** The order of the keys is that of the manual's tables, and of the choices in an error message. */
+export function withAddedKeys(
+  properties: Record<string, GrammarSchema>,
+  added: readonly AddedKey[],
+): Record<string, GrammarSchema> {
+  const entries = Object.entries(properties);
+  for (const { name, schema, after } of added)
+    entries.splice(entries.findIndex(([key]) => key === after) + 1 || entries.length, 0, [name, schema]);
+  return Object.fromEntries(entries);
+}

@@ -1,18 +1,22 @@
-import { OUTSIDE_SCHEMA } from '../../features/clusters/outside/schema.js';
-import { PROGRAM_SCHEMA } from '../../features/courses/program/schema.js';
-import { STALLS_SCHEMA } from '../../features/simulators/stalls/schema.js';
 import { BANK_LEVEL_NAMES } from '../../history/bank-consistency.js';
 import { REVISION } from '../../history/revision.js';
-import { traitsOf } from '../../history/traits.js';
 import type { CompleteRegistries } from '../registries.js';
+import { SECTIONS } from '../section.js';
 import { SIMULATOR_CHOICES } from '../simulator-choice.js';
 import { checksSchema, expectationSchema } from './checks.js';
-import { type GrammarSchema, listSchema, recordSchema, SCHEMA_DEFINITIONS, schemaRef } from './definitions.js';
+import {
+  type GrammarSchema,
+  listSchema,
+  recordSchema,
+  SCHEMA_DEFINITIONS,
+  schemaRef,
+  withAddedKeys,
+} from './definitions.js';
 import { EMITS_SCHEMA } from './emits.js';
 import { faultsSchema, stepFaultSchema } from './faults.js';
 import { limitsSchema, NETWORK_SCHEMA } from './network.js';
 import { nodesSchema } from './nodes.js';
-import { FINALLY_SCHEMA, GIVEN_SCHEMA, stepsSchema, trialsSchema } from './steps.js';
+import { FINALLY_SCHEMA, GIVEN_SCHEMA, stepsSchema } from './steps.js';
 import { TARGETS_SCHEMA } from './targets.js';
 import { toleratesSchema } from './tolerates.js';
 import { workloadSchema } from './workload.js';
@@ -58,7 +62,7 @@ function definitions(registries: CompleteRegistries): Record<string, GrammarSche
   return { ...SCHEMA_DEFINITIONS, stepFault: stepFaultSchema(registries) };
 }
 
-type Sections = Record<'nodes' | keyof typeof SYSTEM_SECTIONS, GrammarSchema>;
+type Sections = Record<string, GrammarSchema>;
 
 const SYSTEM_SECTIONS = {
   config: { description: "The system's own settings; see specs/<system>/README.md." },
@@ -71,6 +75,10 @@ function topLevelSchema(
   sections: Sections,
   system: GrammarSchema = { enum: Object.keys(registries.systems) },
 ): GrammarSchema {
+  const added = Object.values(SECTIONS).flatMap(({ name, schema, after }) =>
+    schema ? [{ name, after, schema: sections[name] ?? schema }] : [],
+  );
+  const own = Object.entries(sections).filter(([name]) => !Object.hasOwn(SECTIONS, name));
   const properties = {
     scenario: {
       title: 'title',
@@ -125,8 +133,7 @@ function topLevelSchema(
       ...listSchema({ title: 'requirement', type: 'string' }),
       examples: ['[duplicates]'],
     },
-    trials: trialsSchema(undefined),
-    ...sections,
+    ...Object.fromEntries(own),
     consistency: {
       title: 'consistency level',
       description: 'For the system bank: the level that it guarantees. It selects the default checks.',
@@ -136,10 +143,8 @@ function topLevelSchema(
     emits: EMITS_SCHEMA,
     finally: FINALLY_SCHEMA,
     network: NETWORK_SCHEMA,
-    outside: OUTSIDE_SCHEMA,
     faults: faultsSchema(registries),
     tolerates: toleratesSchema("Overrides these keys of the system's tolerates, for the run and its checks."),
-    stalls: STALLS_SCHEMA,
     simulator: {
       description:
         "Which simulator runs your nodes: their language's link (portable), the one for most Linux programs (native), or the first of these that can (auto).",
@@ -149,7 +154,6 @@ function topLevelSchema(
     checks: checksSchema(registries),
     expect: expectationSchema(registries),
     targets: TARGETS_SCHEMA,
-    program: PROGRAM_SCHEMA,
     recorded: {
       description:
         'Whether the expect of each step is a result that was observed, rather than intended. It then excuses no operation that never succeeds, and the faults are optional.',
@@ -157,32 +161,8 @@ function topLevelSchema(
       default: false,
     },
     limits: limitsSchema(schemaRef('duration'), 'Timeouts of the harness.'),
-    kept: {
-      description:
-        'Marks a failure that explore --save-failures has kept. Paths in its commands that begin with ./ or ../ are relative to the file.',
-      type: 'object',
-      properties: {
-        rule: {
-          description: 'The signature of the failure: checker/rule, and any invariant or exception in quotes.',
-          type: 'string',
-        },
-        nearby: {
-          description: 'The number of nearby schedules that run tries if the exact one does not fail.',
-          type: 'integer',
-          minimum: 0,
-          maximum: 10_000,
-        },
-        idle: {
-          description: 'The numbers of the faults that hit nothing in the failing run, and so need not hit for a pass.',
-          type: 'array',
-          items: { type: 'integer', minimum: 1 },
-        },
-      },
-      required: ['rule', 'nearby'],
-      additionalProperties: false,
-    },
   };
-  return { ...recordSchema(properties, ['system']), patternProperties: { '^x-': EXTENSION_KEY } };
+  return { ...recordSchema(withAddedKeys(properties, added), ['system']), patternProperties: { '^x-': EXTENSION_KEY } };
 }
 
 const SYSTEM_PATH: GrammarSchema = {
@@ -204,11 +184,15 @@ function whenSystemIs(name: string): GrammarSchema {
 /** Returns the schemas of the sections that depend on the system. */
 function sections(registries: CompleteRegistries, name: string | undefined): Sections {
   const system = name === undefined ? undefined : registries.systems[name];
+  const added = Object.values(SECTIONS).flatMap((section) => {
+    const schema = system && section.schemaFor?.(system);
+    return schema ? [[section.name, schema]] : [];
+  });
   return {
     nodes: nodesSchema(system && Object.keys(system.mutants)),
     config: (system?.configSchema as GrammarSchema) ?? { type: 'object' },
     workload: workloadSchema(system && Object.keys(system.operations)),
     steps: stepsSchema(system),
-    ...(traitsOf(system?.spec).repliesOnConnections && { trials: trialsSchema(system) }),
+    ...Object.fromEntries(added),
   };
 }

@@ -1,6 +1,11 @@
 import { BANK_SYSTEMS, SYSTEMS } from '../../banks/registry.js';
 import type { System } from '../../banks/system/system.js';
-import { listMemberGroups, type SetupPlace, type SetupProblem } from '../../features/clusters/adapter/api/members.js';
+import {
+  clusterOf,
+  listMemberGroups,
+  type SetupPlace,
+  type SetupProblem,
+} from '../../features/clusters/adapter/api/members.js';
 import { expandGroupFiles, type VersionReader } from '../../features/clusters/definition/group-files.js';
 import { expandEnvFiles, expandEnvReferences } from '../../features/services/definition/env-files.js';
 import type { ScenarioRegistries } from '../registries.js';
@@ -59,8 +64,8 @@ export function loadSystemFile(
   const variant = base && document.members && BANK_SYSTEMS[base.name]?.forMembers?.(document.members);
   const system = compileSystem(source, withServiceFaults(document), variant ?? base);
   // Checking a history needs no program, so these alone are errors only when a run is planned.
-  if (source.hasErrors() && system.cluster !== undefined)
-    for (const problem of machine?.listSetupProblems(system.cluster) ?? []) source.report(problem);
+  if (source.hasErrors() && clusterOf(system) !== undefined)
+    for (const problem of machine?.listSetupProblems(clusterOf(system)!) ?? []) source.report(problem);
   source.throwIfInvalid();
   return system;
 }

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { load } from 'js-yaml';
+import { clusterOf } from '../../../src/features/clusters/adapter/api/members.js';
 import {
   findMissingServer,
   whyNoLossyDisk,
@@ -30,7 +31,7 @@ function testWith(database: string, forbidden: string | undefined, name: string,
 
 function findMissing(database: string): string | undefined {
   return findMissingServer(
-    openSystemFile(join(PACKAGE_ROOT, 'examples', 'databases', database, 'system.yaml')).cluster!,
+    clusterOf(openSystemFile(join(PACKAGE_ROOT, 'examples', 'databases', database, 'system.yaml')))!,
   );
 }
 

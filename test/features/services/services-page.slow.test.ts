@@ -1,6 +1,7 @@
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { clusterOf } from '../../../src/features/clusters/adapter/api/members.js';
 import { findMissingServer } from '../../../src/features/clusters/members/requirements.js';
 import { discardPooledProcesses } from '../../../src/features/simulators/lockstep/pool.js';
 import { openSystemFile } from '../../../src/run/open-system.js';
@@ -31,7 +32,7 @@ const [ADDED_OPERATIONS, ADDED_KEYS] = read('additions.yaml').split(/^(?=finalRe
 const SYSTEM_WITH_RULES = SYSTEM.replace('operations:\n', ADDED_OPERATIONS) + ADDED_KEYS;
 const testService = testUnlessMissing(
   probeNativeLink(),
-  findMissingServer(openSystemFile(join(folder, 'system.yaml')).cluster!),
+  findMissingServer(clusterOf(openSystemFile(join(folder, 'system.yaml')))!),
 );
 
 async function conform(name: string, text: string, only: string) {

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { clusterOf } from '../../../src/features/clusters/adapter/api/members.js';
 import { findMissingServer } from '../../../src/features/clusters/members/requirements.js';
 import { openSystemFile } from '../../../src/run/open-system.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
@@ -18,7 +19,7 @@ afterAll(() => rmSync(home, { recursive: true, force: true }));
 
 const testPage = testUnlessMissing(
   probeNativeLink(),
-  findMissingServer(openSystemFile(join(PACKAGE_ROOT, 'examples/wallet/system.yaml')).cluster!),
+  findMissingServer(clusterOf(openSystemFile(join(PACKAGE_ROOT, 'examples/wallet/system.yaml')))!),
   ...probeLanguages('python', 'go'),
 );
 

@@ -9,6 +9,7 @@ import {
   locateKindFile,
   parseKindResult,
 } from '../../../bench/comparing/kinds/catalog.js';
+import { clusterOf } from '../../../src/features/clusters/adapter/api/members.js';
 import { findMissingServer } from '../../../src/features/clusters/members/requirements.js';
 import { discardPooledProcesses } from '../../../src/features/simulators/lockstep/pool.js';
 import { openSystemFile } from '../../../src/run/open-system.js';
@@ -37,7 +38,7 @@ export function testKinds(tests: readonly KindTest[]): void {
     const system = locateKindFile(kindCase);
     const command = scenario ? ['run', locateKindFile(kindCase, scenario)] : ['conform', system];
     const flags = [...(only ? ['--only', only] : []), '--sim', '--jobs', '1'];
-    const testIfInstalled = testUnlessMissing(probeNativeLink(), findMissingServer(openSystemFile(system).cluster!));
+    const testIfInstalled = testUnlessMissing(probeNativeLink(), findMissingServer(clusterOf(openSystemFile(system))!));
 
     for (const run of listKindRuns(kindCase))
       testIfInstalled(

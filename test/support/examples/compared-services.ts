@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
+import { clusterOf } from '../../../src/features/clusters/adapter/api/members.js';
 import { findMissingServer } from '../../../src/features/clusters/members/requirements.js';
 import { discardPooledProcesses } from '../../../src/features/simulators/lockstep/pool.js';
 import { openSystemFile } from '../../../src/run/open-system.js';
@@ -37,7 +38,7 @@ export function useServices(host: 'simulated' | 'real time', otherMissing?: stri
   const testWith = (system: string) =>
     testUnlessMissing(
       isSimulated ? probeNativeLink() : undefined,
-      findMissingServer(openSystemFile(system).cluster!),
+      findMissingServer(clusterOf(openSystemFile(system))!),
       otherMissing,
     );
 

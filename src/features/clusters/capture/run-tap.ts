@@ -7,7 +7,9 @@ import { maskDocument, rememberHistorySecrets } from '../../../history/output-ma
 import { isWirePattern, listFaultPatterns, type MessagePattern } from '../../../run/faults/fault.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { withErrorPath } from '../../../support/error-path.js';
+import { trialsOf } from '../../services/definition/trials.js';
 import { hasSimulatedNetwork } from '../../simulators/native/native-nodes.js';
+import { membersOf } from '../members/section.js';
 import { serializeTraffic, TRAFFIC_FILE } from '../traffic/traffic-file.js';
 import { createTrafficCapture, type TrafficCapture } from './traffic-capture.js';
 
@@ -21,18 +23,18 @@ export function needsDecodedTraffic(scenario: Scenario): boolean {
   if (!hasSimulatedNetwork(scenario)) return false;
   if (scenario.definition?.spec.delivery?.subjects !== undefined || tracksBackgroundWork(scenario)) return true;
   if (mayLoseRequests(scenario)) return true;
-  return (scenario.live ?? scenario.trials) !== undefined || listWirePatterns(scenario).length > 0;
+  return (scenario.live ?? trialsOf(scenario)) !== undefined || listWirePatterns(scenario).length > 0;
 }
 
 /** Trials and live runs add their faults later. */
 export function mayLoseRequests(scenario: Scenario): boolean {
   if (scenario.faults.some(({ fault }) => fault === 'lose-request')) return true;
-  return (scenario.live ?? scenario.trials) !== undefined;
+  return (scenario.live ?? trialsOf(scenario)) !== undefined;
 }
 
 /** A cluster without further groups has neither workers nor a broker, so it is spared the decoding. */
 export function tracksBackgroundWork(scenario: Scenario): boolean {
-  return Object.keys(scenario.members?.members.groups ?? {}).length > 0;
+  return Object.keys(membersOf(scenario)?.members.groups ?? {}).length > 0;
 }
 
 /** Returns the patterns of a scenario's faults and steps that name decoded requests. */

@@ -2,13 +2,14 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openSystemFile } from '../../../run/open-system.js';
-import { listSparedMembers } from '../../../scenario/conditions.js';
 import { maskSecrets } from '../../../support/redact.js';
 import { spareMembers } from '../../search/generate/fault-model.js';
 import { generateScenario } from '../../search/generate/plans.js';
 import { assumeMemberProfile } from '../../search/generate/profile.js';
 import { createPilotScenario, searchSetupsOf } from '../../search/generate/setups.js';
+import { clusterOf } from '../adapter/api/members.js';
 import { findMissingServer } from '../members/requirements.js';
+import { listSparedMembers } from '../members/section.js';
 
 const parent = mkdtempSync(join(tmpdir(), 'group-files-'));
 afterAll(() => rmSync(parent, { recursive: true, force: true }));
@@ -25,14 +26,14 @@ test.each([
   ['2.9.10', false],
   ['2.10.0', true],
 ])('the settings of NATS fit version %s', (version, syncs) => {
-  const { cluster } = load('broker: {use: nats}', { 'nats-server': `#!/bin/sh\necho nats-server: v${version}` });
+  const cluster = clusterOf(load('broker: {use: nats}', { 'nats-server': `#!/bin/sh\necho nats-server: v${version}` }));
   expect(cluster!.members.groups!.broker!.files!['sync.conf']!.includes('always')).toBe(syncs);
 });
 
 test("the user's keys override the file's, and env overrides an export", () => {
-  const { members } = load(
-    'cache: {use: redis, files: {extra.conf: hz 1}}, worker: {command: w, env: {REDIS_URL: own}}',
-  ).cluster!;
+  const { members } = clusterOf(
+    load('cache: {use: redis, files: {extra.conf: hz 1}}, worker: {command: w, env: {REDIS_URL: own}}'),
+  )!;
   expect(members.env).toEqual({ REDIS_URL: '{first cache:{url}}', REDIS_PASSWORD: '{first cache:{password}}' });
   expect(members.groups).toMatchObject({
     cache: { files: { 'extra.conf': 'hz 1', 'redis.conf': expect.any(String) } },
@@ -48,9 +49,11 @@ test('a password that is a word is masked only where it stands as one', () => {
 });
 
 test('a missing server gives its install command', () => {
-  const { cluster } = load('log: {use: ./log.yaml}', {
-    'log.yaml': 'command: no-log\nversion: no-log -v\nrequires: {no-log: make log}',
-  });
+  const cluster = clusterOf(
+    load('log: {use: ./log.yaml}', {
+      'log.yaml': 'command: no-log\nversion: no-log -v\nrequires: {no-log: make log}',
+    }),
+  );
   expect(findMissingServer(cluster!)).toMatch(/^no-log .*To install it: make log$/);
 });
 

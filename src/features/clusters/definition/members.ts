@@ -47,7 +47,7 @@ export function compileMembers(
   configSchema: object,
   base: System | undefined,
   requests: MembersDefinition['requests'],
-): Pick<System, 'cluster' | 'node' | 'searchSetups'> {
+): Pick<System, 'plans' | 'inheritEnv' | 'node' | 'searchSetups'> {
   const { members, adapter } = document;
   const reject = (key: string, message: string, expected: string) => {
     source.report({ path: [key], key: true, message, expected });
@@ -102,11 +102,14 @@ export function compileMembers(
   return {
     // A console serves one request at a time, so further clients would only wait.
     searchSetups: typesAtConsole(adapterFile) ? setups.map((setup) => ({ clients: count, ...setup })) : setups,
-    cluster: {
-      members: withTerminals(withExports(compileStates(source, dated, folder)), adapterFile),
-      adapter: adapterFile,
-      ...(requests && { requests }),
-      folder,
+    inheritEnv: members.inheritEnv ?? [],
+    plans: {
+      members: {
+        members: withTerminals(withExports(compileStates(source, dated, folder)), adapterFile),
+        adapter: adapterFile,
+        ...(requests && { requests }),
+        folder,
+      } satisfies MembersDefinition,
     },
     node: {
       command: [process.execPath, compiledEntry('src/features/clusters/adapter/adapter-main.ts')],

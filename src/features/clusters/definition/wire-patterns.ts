@@ -1,16 +1,9 @@
 /** Resolves the patterns whose `message` names requests on the connections of members. */
 
 import { ADAPTER_NAME } from '../../../history/event.js';
-import {
-  type FaultTargets,
-  type FaultTrigger,
-  isWirePattern,
-  type MessagePattern,
-  type PlannedFault,
-  type TrafficPattern,
-} from '../../../run/faults/fault.js';
+import { type FaultTargets, isWirePattern, type MessagePattern, type PlannedFault } from '../../../run/faults/fault.js';
 import type { ScenarioDocument } from '../../../scenario/document.js';
-import { resolveDuration } from '../../../scenario/resolve/durations.js';
+import { type RequestPatterns } from '../../../scenario/resolve/known-names.js';
 import type { FieldPath } from '../../../scenario/validate/field-error.js';
 import { unknownNameFields } from '../../../scenario/validate/unknown-name.js';
 import { ALL_CLIENTS } from '../faults/lose-reply.js';
@@ -18,7 +11,7 @@ import { ALL_CLIENTS } from '../faults/lose-reply.js';
 type WireNames = FaultTargets & { messages: readonly string[] };
 
 /** The name of an operation means the message between a client and the adapter, unless `from` and `to` rule that out. */
-export function namesDecodedRequest(names: WireNames, { message, from, to }: MessagePattern): boolean {
+function namesDecodedRequest(names: WireNames, { message, from, to }: MessagePattern): boolean {
   if (!names.traits?.repliesOnConnections || message === undefined || message === 'tcp' || message === 'udp')
     return false;
   const ends = [from, to].filter((end) => end !== undefined);
@@ -27,7 +20,7 @@ export function namesDecodedRequest(names: WireNames, { message, from, to }: Mes
   return ends.length === 2 || ends.some((end) => end === ALL_CLIENTS || Object.hasOwn(names.groups ?? {}, end));
 }
 
-export function resolveWirePattern(
+function resolveWirePattern(
   document: ScenarioDocument,
   { nodes, aliases = [], groups = {} }: WireNames,
   raw: MessagePattern,
@@ -50,41 +43,6 @@ export function resolveWirePattern(
   return pattern;
 }
 
-export function resolveWireQualifiers(
-  document: ScenarioDocument,
-  names: WireNames,
-  { replied, following }: TrafficPattern,
-  path: FieldPath,
-): TrafficPattern {
-  const anchor = following && {
-    ...following,
-    ...resolveWirePattern(document, names, following, [...path, 'following']),
-  };
-  return { ...(replied && { replied }), ...(anchor && { following: anchor }) };
-}
-
-/** A hold begins as one request or its reply is sent, and its value is its duration. */
-export function resolveHoldTiming(
-  document: ScenarioDocument,
-  entry: Record<string, unknown>,
-  trigger: FaultTrigger,
-  path: FieldPath,
-): Pick<PlannedFault, 'trigger' | 'lasts'> | undefined {
-  const when = 'when' in trigger ? trigger.when : undefined;
-  const extra = ['for', 'until', 'only', 'after', 'arrived'].find((key) => key in { ...entry, ...when });
-  if (when !== undefined && isWirePattern(when) && extra === undefined) {
-    const lasts = resolveDuration(document, [...path, 'hold'], entry.hold);
-    return { trigger: { ...trigger, when: { nth: 1, ...when } }, lasts };
-  }
-  document.report({
-    path: [...path, 'hold'],
-    key: true,
-    message: extra ? `hold cannot have "${extra}"` : 'hold needs a statement, command or subject under "when"',
-    expected: 'a fault such as {when: {message: UPDATE stock}, hold: 400ms}',
-  });
-  return undefined;
-}
-
 /** The faults that cannot single out a request on a connection, each with the reason and with a fault that can. */
 const NOT_ON_REQUESTS: Readonly<Record<string, (pattern: string) => [why: string, instead: string]>> = {
   duplicate: (pattern) => [
@@ -98,7 +56,7 @@ const NOT_ON_REQUESTS: Readonly<Record<string, (pattern: string) => [why: string
   partition: (pattern) => ['it stops whole connections', `when: ${pattern}, or {at: 0ms, loss: 0.5, only: ${pattern}}`],
 };
 
-export function checkWireFault(
+function checkWireFault(
   document: ScenarioDocument,
   { fault, trigger, only, lasts }: Omit<PlannedFault, 'number'>,
   isLasting: boolean,
@@ -116,3 +74,9 @@ export function checkWireFault(
     expected,
   });
 }
+
+export const WIRE_PATTERNS: RequestPatterns = {
+  includes: namesDecodedRequest,
+  resolve: resolveWirePattern,
+  check: checkWireFault,
+};

@@ -4,6 +4,7 @@ import { delimiter, resolve } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { type FaultKind, listFaultKinds } from '../../../history/fault-kinds.js';
 import type { PlannedFault } from '../../../run/faults/fault.js';
+import { type Scenario } from '../../../scenario/scenario.js';
 import { utilityOptions } from '../../../support/child-processes.js';
 import { getOrCreate } from '../../../support/collections.js';
 import { searchPathFolders, whyNotRunnable } from '../../../support/executable-check.js';
@@ -13,10 +14,10 @@ import {
   listMemberGroups,
   listRequiredPrograms,
   type MembersDefinition,
-  type MembersPlan,
   type SetupPlace,
 } from '../adapter/api/members.js';
-import type { OutsidePlan } from '../faults/outside-plan.js';
+import { outsideOf } from '../outside/section.js';
+import { membersOf } from './section.js';
 
 /** What a cluster and its faults need from this machine. Each problem is a clause, followed by the remedy. */
 
@@ -69,14 +70,11 @@ export function whyOnlySimulated({ members }: MembersDefinition): string | undef
 }
 
 /** The parts of a scenario that decide what its members can do in real time. */
-export interface RealTimePlan {
-  members?: MembersPlan | undefined;
-  outside?: OutsidePlan | undefined;
-}
+type RealTimePlan = Pick<Scenario, 'plans'>;
 
 /** Returns why the members of a plan cannot run in namespaces, if they cannot. */
-export function whyNoNamespaces({ outside }: RealTimePlan): string | undefined {
-  if (Object.keys(outside?.proxies ?? {}).length > 0)
+export function whyNoNamespaces(plan: RealTimePlan): string | undefined {
+  if (Object.keys(outsideOf(plan)?.proxies ?? {}).length > 0)
     return 'the members listen on loopback, so that the proxies under "outside" can reach them. Remove the proxies';
   const PATH = memberSearchPath();
   if (namespaceProbe?.PATH !== PATH) namespaceProbe = { PATH, problem: probeNamespaces(PATH) };
@@ -85,7 +83,7 @@ export function whyNoNamespaces({ outside }: RealTimePlan): string | undefined {
 
 /** Returns why the members of a plan cannot be partitioned, if they cannot. */
 function whyNoPartitions(plan: RealTimePlan): string | undefined {
-  if (plan.members?.members.network !== 'shared') return whyNoNamespaces(plan);
+  if (membersOf(plan)?.members.network !== 'shared') return whyNoNamespaces(plan);
   return 'the members share one address. Remove "network: shared", and let each listen on {host}';
 }
 

@@ -12,8 +12,10 @@ import { maskPasswords } from '../../../support/redact.js';
 import { ADAPTER_SHARE_OF_TIMEOUT } from '../adapter/api/adapter-protocol.js';
 import { createEmptyOutsidePlan, type OutsidePlan } from '../faults/outside-plan.js';
 import { injectsFault, whyNoLossyDisk, whyNoNamespaces } from '../members/requirements.js';
+import { membersOf } from '../members/section.js';
 import { findRequestConventions } from '../supervision/request-conventions.js';
 import { createOutsideSystem, type MemberNeeds, type OutsideSystem } from './outside-system.js';
+import { outsideOf } from './section.js';
 
 interface OutsideRunOptions extends Pick<MemberNeeds, 'afterVerdict' | 'proxyUse'> {
   folder: string;
@@ -30,7 +32,9 @@ export async function withOutsideSystem<Outcome extends { broken?: string | unde
   { folder, signal, onProgress, afterVerdict, proxyUse }: OutsideRunOptions,
   work: (outside?: OutsideSystem) => Promise<Outcome>,
 ): Promise<Outcome> {
-  const { outside: plan, members, config } = scenario;
+  const { config } = scenario;
+  const plan = outsideOf(scenario);
+  const members = membersOf(scenario);
   if ((plan ?? members) === undefined) return work();
   const outside = createOutsideSystem(
     { ...(plan ?? createEmptyOutsidePlan()), inheritEnv: listInheritedNames(scenario) },
@@ -119,7 +123,10 @@ const HIDDEN = '***';
  * Returns the scenario's document for the header of its history. Of the outside system it keeps only the names, because
  * any command or value may hold a password. So may the YAML anchors under `x-` keys.
  */
-export function recordedScenarioSource({ source: given, outside, members }: Scenario): unknown {
+export function recordedScenarioSource(scenario: Scenario): unknown {
+  const { source: given } = scenario;
+  const outside = outsideOf(scenario);
+  const members = membersOf(scenario);
   const { system = '' } = Object(given);
   // No reader of a history opens this file, and its folder differs between checkouts.
   const source = isAbsolute(system) ? { ...(given as object), system: `./${basename(system)}` } : given;

@@ -14,6 +14,7 @@ import { createProgramPreparer } from '../../simulators/simulated-programs.js';
 import type { Inspection } from '../adapter/api/inspection.js';
 import { TemplateError } from '../adapter/api/member-template.js';
 import { planMembers } from '../members/cluster-layout.js';
+import { membersOf } from '../members/section.js';
 import { INSPECTION_TIMEOUT } from '../simulated/inspection.js';
 import { type InspectedRun, inspectInSimulation, type RunMoment } from './inspect.js';
 
@@ -47,7 +48,7 @@ export function inspectRun(
     throw new UsageError(
       'another release recorded this history, so its events would have other numbers and times. Run "replay" without --at, and inspect the history that it writes.',
     );
-  const names = planMembers(scenario.members!).map(({ name }) => name);
+  const names = planMembers(membersOf(scenario)!).map(({ name }) => name);
   if (on !== undefined && !names.includes(on)) throw unknownValueError('member', on, names);
   if (recorded !== undefined && 'event' in moment && moment.event >= recorded.history.length)
     throw new UsageError(`--at ${at}: the last event of the history is #${recorded.history.length - 1}.`);

@@ -5,6 +5,7 @@ import { globSync } from 'tinyglobby';
 import { runCli } from '../../../../test/support/cli/run-cli.js';
 import { openSystemFile } from '../../../run/open-system.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
+import { clusterOf } from '../adapter/api/members.js';
 import { listSetupProblems } from '../members/setup-problems.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'member-setup-'));
@@ -25,7 +26,9 @@ function writeSystem(text: string): string {
 
 function listProblems(members: object, isSimulated = true): string {
   const section = JSON.stringify({ ports: { http: 3000 }, command: 'node {folder}/server.js', ...members });
-  const { cluster } = openSystemFile(writeSystem(`operations: {lend: {http: POST /loans}}\nmembers: ${section}`));
+  const cluster = clusterOf(
+    openSystemFile(writeSystem(`operations: {lend: {http: POST /loans}}\nmembers: ${section}`)),
+  );
   return listSetupProblems(cluster!, isSimulated)
     .map(({ path, message, expected, nearest }) => `${path.slice(1).join('.')}: ${message}; ${nearest ?? expected}`)
     .join('\n');
@@ -89,7 +92,7 @@ test('the templates and examples of services have no such mistake', () => {
     cwd: PACKAGE_ROOT,
     absolute: true,
   });
-  const clusters = files.flatMap((file) => openSystemFile(file).cluster ?? []);
+  const clusters = files.flatMap((file) => clusterOf(openSystemFile(file)) ?? []);
   expect(clusters.length).toBeGreaterThan(2);
   expect(clusters.flatMap((cluster) => listSetupProblems(cluster, false))).toEqual([]);
 });

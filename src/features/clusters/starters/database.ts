@@ -3,6 +3,7 @@ import { UsageError, unknownValueError } from '../../../app/usage-error.js';
 import { findSystemName, readExampleFolder, readIfPresent, type Starter } from '../../../cli/starters/starter.js';
 import { openSystemFile } from '../../../run/open-system.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
+import { clusterOf } from '../adapter/api/members.js';
 import { findMissingServer } from '../members/requirements.js';
 
 /** The folders of examples/databases. */
@@ -26,7 +27,7 @@ export function createDatabaseStarter(given: string, folder: string): Starter {
   // An existing package.json is kept, and lacks the driver.
   const drivers = Object.entries(JSON.parse(files['package.json']!).dependencies).map((entry) => entry.join('@'));
   const lacksDrivers = readIfPresent(join(folder, 'package.json')) !== '' && drivers.length > 0;
-  const missing = findMissingServer(openSystemFile(join(example, 'system.yaml')).cluster!);
+  const missing = findMissingServer(clusterOf(openSystemFile(join(example, 'system.yaml')))!);
   return {
     files,
     listSteps: (invocation) => [

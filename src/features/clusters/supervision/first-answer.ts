@@ -3,6 +3,7 @@ import { statusOfReply } from '../../../history/error-table.js';
 import type { OperationCompletion } from '../../../run/clients/session.js';
 import { classifyCompletion } from '../../../run/drivers/completion-class.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import { membersOf } from '../members/section.js';
 
 /**
  * A service may listen before it can serve, as a gateway does until its back end has connected. Its first requests after a start
@@ -24,7 +25,9 @@ const GATEWAY_STATUSES = [502, 503, 504];
 const REPEAT_PAUSE = { min: 100e6, max: 3.2e9 };
 
 /** A reply that a row of `errors` describes is a normal one. */
-export function isUnserved({ definition, members }: Scenario, operation: string, ending: OperationCompletion): boolean {
+export function isUnserved(scenario: Scenario, operation: string, ending: OperationCompletion): boolean {
+  const { definition } = scenario;
+  const members = membersOf(scenario);
   const { cause, isDeclared } = classifyCompletion(definition.spec, operation, ending);
   if (cause === undefined || isDeclared) return false;
   const status = statusOfReply(definition.spec, { ...ending.reply, ...ending.result });

@@ -1,8 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Scenario } from '../../../scenario/scenario.js';
+import { clusterOf } from '../adapter/api/members.js';
 
 /** Whether values of the configuration can become a part of commands or files. */
-export function hasConfigTemplates({ cluster }: Scenario['definition']): boolean {
+export function hasConfigTemplates(system: Scenario['definition']): boolean {
+  const cluster = clusterOf(system);
   return JSON.stringify(cluster?.members ?? []).includes('{config.');
 }
 
@@ -16,8 +18,8 @@ export function whyConfigUntrusted(scenario: Scenario, config = scenario.config)
 }
 
 export function findUntrustedSettings({ definition, nodes }: Scenario, config: Scenario['config']): Scenario['config'] {
-  if (definition.cluster === undefined) return {};
-  const templates = JSON.stringify(definition.cluster.members);
+  if (clusterOf(definition) === undefined) return {};
+  const templates = JSON.stringify(clusterOf(definition)!.members);
   const defaults = definition.configure(
     {},
     nodes.map(({ id }) => id),

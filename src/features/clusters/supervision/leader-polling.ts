@@ -1,5 +1,6 @@
 import type { RunClients } from '../../../run/runner/clients.js';
 import type { RunContext } from '../../../run/runner/run-context.js';
+import { membersOf } from '../members/section.js';
 import { createLeaderWatch, isLeaderQueryDue, type LeaderWatch, type LeaderWatchPorts } from './leader-watch.js';
 
 export interface LeaderPollingPorts extends LeaderWatchPorts {
@@ -20,7 +21,7 @@ export function createLeaderPolling(run: RunContext, ports: LeaderPollingPorts) 
   const alwaysAsks = run.host.kind !== 'sim';
   const leaders = shards
     ? Object.entries(shards).map(([name, members]) => createLeaderWatch(name, members, ports))
-    : [createLeaderWatch(undefined, run.scenario.members!.nodes, ports)];
+    : [createLeaderWatch(undefined, membersOf(run.scenario)!.nodes, ports)];
 
   function keepWatching(leader: LeaderWatch): void {
     leader.report();

@@ -4,6 +4,7 @@ import { withRelativePaths } from '../../../run/project-paths.js';
 import type { RunContext } from '../../../run/runner/run-context.js';
 import { planMembers } from '../members/cluster-layout.js';
 import type { MemberHost } from '../members/member-host.js';
+import { membersOf } from '../members/section.js';
 import type { Operator } from './operator.js';
 import type { RestartPolicy } from './restart-policy.js';
 
@@ -22,7 +23,7 @@ const CANNOT_EXECUTE = ['code 126', 'code 127'];
 /** Returns the function that decides whether a member's own exit breaks the run, is excused, or is a violation. */
 export function createMemberExitHandler(run: RunContext, host: MemberHost, ports: MemberExitPorts) {
   const { operator } = ports;
-  const plan = run.scenario.members!;
+  const plan = membersOf(run.scenario)!;
   return (member: string, why: string): void => {
     const cannotExecute = CANNOT_EXECUTE.includes(readExitStatus(why));
     const isSupervised =

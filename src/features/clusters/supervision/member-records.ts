@@ -2,6 +2,7 @@ import { withRelativePaths } from '../../../run/project-paths.js';
 import type { RunContext } from '../../../run/runner/run-context.js';
 import type { AdapterFeatures } from '../adapter/api/adapter-protocol.js';
 import type { MemberHost } from '../members/member-host.js';
+import { membersOf } from '../members/section.js';
 
 /** Records what each member has executed. Later calls record only the members to which an upgrade has added a file. */
 export function createExecutableRecorder(run: RunContext, host: MemberHost, isUpgraded: (member: string) => boolean) {
@@ -11,7 +12,7 @@ export function createExecutableRecorder(run: RunContext, host: MemberHost, isUp
       const count = executableCounts.get(member);
       if (count !== undefined && !(isUpgraded(member) && executables.length > count)) continue;
       executableCounts.set(member, executables.length);
-      const paths = executables.map((path) => withRelativePaths(path, run.scenario.members!.folder));
+      const paths = executables.map((path) => withRelativePaths(path, membersOf(run.scenario)!.folder));
       run.record({ v: 'run', k: 'member-ready', body: JSON.stringify({ member, executables: paths }) });
     }
   };

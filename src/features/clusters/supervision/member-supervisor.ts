@@ -1,11 +1,13 @@
 import { createPacketLimit } from '../../../run/flood/packet-limit.js';
 import { isPhaseBefore } from '../../../run/runner/phase.js';
 import type { RunContext } from '../../../run/runner/run-context.js';
+import { trialsOf } from '../../services/definition/trials.js';
 import { ADAPTER_LOAD_TIMEOUT, type AdapterFeatures } from '../adapter/api/adapter-protocol.js';
 import { memberTimeoutOf } from '../adapter/api/members.js';
 import { tracksBackgroundWork } from '../capture/run-tap.js';
 import type { MemberFaults } from '../faults/outside-plan.js';
 import type { MemberHost } from '../members/member-host.js';
+import { membersOf } from '../members/section.js';
 import type { WireMessage } from '../traffic/conversation.js';
 import { type AdapterCalls, createAdapterCalls } from './adapter-calls.js';
 import { captureMessage, createReplyCapture } from './captured-messages.js';
@@ -71,7 +73,7 @@ const WATCH_INTERVAL = 200e6;
 
 export function createMemberSupervisor(run: RunContext, host: MemberHost, ports: SupervisorPorts): MemberSupervisor {
   const { hasActiveFault } = ports;
-  const plan = run.scenario.members!;
+  const plan = membersOf(run.scenario)!;
   const { now } = run.host;
   const timeout = memberTimeoutOf(plan.members);
   let hooks: AdapterFeatures = { leader: false, recovered: false };
@@ -120,7 +122,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
     canAsk: () => hooks.leader,
   });
   const isRealTime = run.host.kind !== 'sim';
-  const watchStart = () => createStartWatch(plan, host, now, isRealTime, run.scenario.trials !== undefined);
+  const watchStart = () => createStartWatch(plan, host, now, isRealTime, trialsOf(run.scenario) !== undefined);
   let starts = watchStart();
   const wire = createWireWatch();
   const hasNatsRequests = Object.values(plan.requests ?? {}).some(({ method }) => method === undefined);
@@ -302,7 +304,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
     observeMessage(message, hasArrived) {
       if (tracksWork) work.observe(message, hasArrived);
       if (tracksWork && !hasArrived) starts.observe(message);
-      if (run.scenario.trials && !hasArrived) wire.observe(message);
+      if (trialsOf(run.scenario) && !hasArrived) wire.observe(message);
       const reply = hasNatsRequests && !hasArrived ? captureReply(message) : undefined;
       if (reply !== undefined) run.record({ v: 'run', k: 'member-reply', body: JSON.stringify(reply) });
       const captured = captureMessage(run.header.spec.delivery ?? {}, message, hasArrived);
@@ -334,7 +336,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
       });
       if (host.pollAdapters !== undefined) keepPolling();
       adapter.call(
-        { hook: 'load', ...(run.scenario.trials && { hasTrials: true }) },
+        { hook: 'load', ...(trialsOf(run.scenario) && { hasTrials: true }) },
         ADAPTER_LOAD_TIMEOUT,
         ({ value, error }) => {
           if (error !== undefined) return run.abort(error);
@@ -369,6 +371,6 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
 }
 
 function limitPackets(run: RunContext) {
-  const memberCount = run.scenario.members!.nodes.length + run.header.spec.members!.others.length;
+  const memberCount = membersOf(run.scenario)!.nodes.length + run.header.spec.members!.others.length;
   return createPacketLimit(memberCount, run.scenario.limits.traffic ?? 1, run.host.now, run.abortOnFlood);
 }

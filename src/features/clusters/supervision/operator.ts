@@ -7,6 +7,7 @@ import type { AdapterFeatures, OperatorCall } from '../adapter/api/adapter-proto
 import { type MemberFault, memberTimeoutOf } from '../adapter/api/members.js';
 import { planMembers } from '../members/cluster-layout.js';
 import type { MemberHost } from '../members/member-host.js';
+import { membersOf } from '../members/section.js';
 import type { AdapterCalls } from './adapter-calls.js';
 import { createFailovers, type Failovers, type OperatorTask } from './failover.js';
 import type { MemberStates } from './member-states.js';
@@ -62,7 +63,7 @@ const CALLS_PER_TIMEOUT = 3;
 
 export function createOperator(run: RunContext, host: MemberHost, ports: OperatorPorts): Operator {
   const { states, after, whenChanged } = ports;
-  const plan = run.scenario.members!;
+  const plan = membersOf(run.scenario)!;
   const timeout = memberTimeoutOf(plan.members);
   const callTimeout = Math.ceil(timeout / CALLS_PER_TIMEOUT);
   const upgraded = new Set<string>();

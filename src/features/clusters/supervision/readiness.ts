@@ -4,6 +4,7 @@ import type { AdapterCall, AdapterReply } from '../adapter/api/adapter-protocol.
 import { memberTimeoutOf, readyPatternOf } from '../adapter/api/members.js';
 import { listTerminalMembers, planMembers } from '../members/cluster-layout.js';
 import type { MemberHost } from '../members/member-host.js';
+import { membersOf } from '../members/section.js';
 import type { LeaderWatch, LeaderWatchPorts } from './leader-watch.js';
 import type { MemberStates } from './member-states.js';
 import type { StartWatch } from './start-watch.js';
@@ -68,7 +69,7 @@ export const pauseAfter = (waited: number) => Math.max(RETRY_INTERVAL, Math.floo
 
 export function createMemberReadiness(run: RunContext, host: MemberHost, ports: MemberReadinessPorts): MemberReadiness {
   const { states, leaders, hooks, hasStarted, hasActiveFault, isOver, after, whenApplied } = ports;
-  const plan = run.scenario.members!;
+  const plan = membersOf(run.scenario)!;
   const { now } = run.host;
   const timeout = memberTimeoutOf(plan.members);
   const isRealTime = run.host.kind !== 'sim';

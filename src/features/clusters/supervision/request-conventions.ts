@@ -3,8 +3,10 @@ import { GIVEN_CLIENT } from '../../../history/event.js';
 import { listReferences, sourceOfReference } from '../../../history/references.js';
 import { isSecretField } from '../../../history/secret-fields.js';
 import { listStepOperations } from '../../../run/expectations.js';
-import { listTrialRequests, type Scenario } from '../../../scenario/scenario.js';
+import { type Scenario } from '../../../scenario/scenario.js';
+import { listTrialRequests, trialsOf } from '../../services/definition/trials.js';
 import { headerOfReference, type RequestConventions } from '../adapter/api/requests.js';
+import { membersOf } from '../members/section.js';
 
 export function findRequestConventions(scenario: Scenario): RequestConventions {
   const references = listReferencesWithOperations(scenario);
@@ -14,14 +16,16 @@ export function findRequestConventions(scenario: Scenario): RequestConventions {
     const headers = new Set(own.flatMap(({ reference }) => headerOfReference(reference) ?? []));
     return [...headers].filter((header) => !isSecretField(header));
   }
-  const names = Object.keys(scenario.members?.requests ?? {});
+  const names = Object.keys(membersOf(scenario)?.requests ?? {});
   const recordedHeaders = Object.fromEntries(names.map((name) => [name, listRecordedHeaders(name)]));
   const errorFields = Object.fromEntries(names.map((name) => [name, errorFieldsOf(scenario.definition.spec, name)]));
   return { recordedHeaders, errorFields };
 }
 
 /** Lists the references of the system and the scenario, each with the operation whose result it reads. */
-function listReferencesWithOperations({ definition, given = [], steps = [], trials }: Scenario) {
+function listReferencesWithOperations(scenario: Scenario) {
+  const { definition, given = [], steps = [] } = scenario;
+  const trials = trialsOf(scenario);
   const requests = [
     ...given.map((request, i) => ({ ...request, as: `${GIVEN_CLIENT}-${i + 1}` })),
     ...steps.flatMap(listStepOperations),

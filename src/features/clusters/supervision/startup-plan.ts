@@ -11,6 +11,7 @@ import type { MembersPlan } from '../adapter/api/members.js';
 import { memberTimeoutOf, nameMembersByGroup } from '../adapter/api/members.js';
 import { listServerGroups, type Migration } from '../adapter/api/migration.js';
 import { planMembers } from '../members/cluster-layout.js';
+import { outsideOf } from '../outside/section.js';
 
 /** What a scenario needs from the startup of its members. */
 
@@ -83,7 +84,7 @@ export function whyNotOperable(kind: string, name = '', features: AdapterFeature
 
 /** Returns a read that shows whether a member answers. There is none if requests may depend on a setup that comes later. */
 export function chooseProbeRequest({ scenario, system, header, placement }: RunContext): Body | undefined {
-  const { setup, environment, proxies } = scenario.outside ?? {};
+  const { setup, environment, proxies } = outsideOf(scenario) ?? {};
   if (setup || system.setup || Object.keys({ ...environment, ...proxies }).length > 0) return undefined;
   const { nodes, accounts, config } = header;
   const used = Object.entries(scenario.workload?.mix ?? {}).flatMap(([name, weight]) => (weight > 0 ? name : []));

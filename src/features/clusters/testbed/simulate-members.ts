@@ -8,12 +8,13 @@ import { chooseAdapterSimulator, chooseTimerSlack } from '../../simulators/nativ
 import { joinTaps } from '../../simulators/network/tap.js';
 import { mayLoseRequests, needsDecodedTraffic, startTrafficCapture } from '../capture/run-tap.js';
 import { epochOfDate } from '../members/member-date.js';
+import { membersOf } from '../members/section.js';
 import { findAdapterNeeds } from '../outside/scenario.js';
 import { createClusterSimulator } from '../simulated/cluster-simulator.js';
 import { explainCertificateDate } from '../supervision/certificate-date.js';
 
 export function describeMemberSimulation(scenario: Scenario): ReturnType<Testbed['describeSimulation']> {
-  const date = scenario.members?.members.date;
+  const date = membersOf(scenario)?.members.date;
   return {
     adapterSimulator: chooseAdapterSimulator(scenario),
     timerSlack: chooseTimerSlack(scenario),
@@ -26,7 +27,7 @@ export function simulateMembers(
   { capturesTraffic, snapshots, ...options }: SimulatorOptions & TestbedOptions,
   listener: HostListener,
 ): TestbedSimulator {
-  const plan = scenario.members!;
+  const plan = membersOf(scenario)!;
   const capture = capturesTraffic ? startTrafficCapture(scenario) : undefined;
   const simulator = createClusterSimulator(
     {

@@ -19,7 +19,9 @@ import { SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
 import { parseScenario } from '../../../scenario/parse.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { ScenarioError } from '../../../scenario/scenario-error.js';
+import { withPlan } from '../../../scenario/section.js';
 import { type ExploredScenario, type ExploreHooks, exploreScenario } from '../../search/session/explore-scenario.js';
+import { programOf, programSection } from '../program/section.js';
 import { parseInputSettings } from './input-settings.js';
 import { readPatternFile } from './pattern-file.js';
 import { readTextArgument } from './read-text.js';
@@ -63,7 +65,9 @@ export function exploreWholeProgram(
   const scenario = buildProgramScenario(system, request, true);
   createOutputDirectory(request.out);
   // The report gives a command for each failing seed, which needs a file.
-  const file = scenario.program!.isGenerated ? scenario.system : saveScenarioDocument(scenario, request.out, 'program');
+  const file = programOf(scenario)!.isGenerated
+    ? scenario.system
+    : saveScenarioDocument(scenario, request.out, 'program');
   const { failFast = true, shrink = true, seeds = request.for === undefined ? DEFAULT_SEEDS : undefined } = request;
   const search = { ...request, failFast, shrink, seeds, config: undefined };
   return exploreScenario({ ...scenario, file }, search, context, hooks);
@@ -110,7 +114,7 @@ function buildProgramScenario(name: unknown, request: RunRequest, mayGenerate: b
   };
   try {
     const scenario = parseScenario(JSON.stringify(document), file, SCENARIO_CONTEXT);
-    return generator ? { ...scenario, program: { ...scenario.program!, isGenerated: true } } : scenario;
+    return generator ? withPlan(scenario, programSection, { ...programOf(scenario)!, isGenerated: true }) : scenario;
   } catch (error) {
     // The positions in a scenario that the user never wrote would only confuse.
     if (!(error instanceof ScenarioError)) throw error;

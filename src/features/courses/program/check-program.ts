@@ -12,6 +12,7 @@ import { AssignmentInputError, OutputPatternError } from '../course/assignment.j
 import { PROGRAM_OUTPUT_FILE } from './hosts/program-io.js';
 import { convertOutput } from './output-history.js';
 import { comparedValuesOf, setComparedValues } from './output-notes.js';
+import { programOf } from './section.js';
 
 const QUOTED_LINES = 8;
 const QUOTED_WIDTH = 100;
@@ -34,7 +35,7 @@ export function checkProgramRun(scenario: Scenario, history: History, budget?: T
   }
   const stopped = earlyStopReason(history);
   if (stopped !== undefined || typeof text !== 'string') return undecided(stopped ?? 'the program did not finish');
-  const { input, output: file, settings, patterns } = scenario.program!;
+  const { input, output: file, settings, patterns } = programOf(scenario)!;
   if (file !== undefined && text === '') return undecided(`the program exited without writing anything to ${file}`);
   let printed: History;
   try {

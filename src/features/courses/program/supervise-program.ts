@@ -1,10 +1,11 @@
 import type { RunContext } from '../../../run/runner/run-context.js';
 import { MAX_PROGRAM_OUTPUT, type ProgramHost } from './program-host.js';
+import { programOf } from './section.js';
 
 /** Starts a whole program, records how it ends and what it has printed, and then ends the run. */
 export function superviseProgram(run: RunContext, program: ProgramHost): void {
   const { host, scenario, record } = run;
-  const { timeout, isTimeoutStated } = scenario.program!;
+  const { timeout, isTimeoutStated } = programOf(scenario)!;
   const self = { v: 'run', node: scenario.nodes[0]!.id, life: 1 } as const;
   let isLate = false;
   record({ ...self, k: 'start' });

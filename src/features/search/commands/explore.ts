@@ -17,6 +17,8 @@ import {
   VERBOSE_OPTION,
 } from '../../../cli/output/report-files.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import { membersOf } from '../../clusters/members/section.js';
+import { outsideOf } from '../../clusters/outside/section.js';
 import { exploreWholeProgram, wantsWholeProgram } from '../../courses/inputs/program-scenario.js';
 import { addWorkersFlags, parseWorkersFlags, type WorkersFlags } from '../../workers/queue-flags.js';
 import {
@@ -215,7 +217,10 @@ Add "network: {delay: {exponential: 5ms}}" to it, and then faults.
 `;
 
 /** Applies only to the systems whose protocol the user designs. The others come with scenarios for each of their rules. */
-function hasUndisturbedWorkload({ system, definition, workload, faults, outside, members, source }: Scenario): boolean {
+function hasUndisturbedWorkload(scenario: Scenario): boolean {
+  const { system, definition, workload, faults, source } = scenario;
+  const outside = outsideOf(scenario);
+  const members = membersOf(scenario);
   if (system !== 'bank' && definition.file === undefined) return false;
   const { network } = source as { network?: unknown };
   return workload !== undefined && network === undefined && faults.length === 0 && (outside ?? members) === undefined;

@@ -10,6 +10,7 @@ import type { Scenario } from '../../../scenario/scenario.js';
 import { beginActivity, withActivity } from '../../../support/activity.js';
 import { allowSnapshots } from '../../clusters/simulated/snapshot-runs.js';
 import { withHostedNodes } from '../../simulators/lockstep/hosted/hosting.js';
+import { listedStallsOf } from '../../simulators/stalls/section.js';
 import { deriveScenario } from '../generate/setups.js';
 
 /** What a pilot run has shown. */
@@ -41,8 +42,8 @@ export const PILOT_LABEL = 'pilot runs';
 
 export function createPilotRuns(signal?: AbortSignal, onInterrupted?: RecordingOptions['onInterrupted']): PilotRuns {
   const runs = new Map<string, { scenario: Scenario; isPartial: boolean; observation: PilotObservation }>();
-  const keyOf = ({ source, seed, stalls }: Scenario, maxSteps?: number) =>
-    JSON.stringify([source, seed, stalls, maxSteps]);
+  const keyOf = (scenario: Scenario, maxSteps?: number) =>
+    JSON.stringify([scenario.source, scenario.seed, listedStallsOf(scenario), maxSteps]);
   const describeNextRun = () => `run ${runs.size + 1}, which measures the system before the first seed`;
   return {
     observe(scenario, maxSteps) {
@@ -108,6 +109,6 @@ function withPatienceOfPilot(scenario: Scenario, pilot: Scenario): Scenario {
     ...own,
     seed: scenario.seed,
     limits: { patience: limits?.patience, ...own.limits },
-    ...(scenario.stalls?.length === 0 && { stalls: 'off' }),
+    ...(listedStallsOf(scenario)?.length === 0 && { stalls: 'off' }),
   });
 }

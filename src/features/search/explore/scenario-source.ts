@@ -1,5 +1,7 @@
 import { withSeed } from '../../../scenario/overrides.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import { withPlan } from '../../../scenario/section.js';
+import { programOf, programSection } from '../../courses/program/section.js';
 import type { ScenarioSpace } from '../generate/generate.js';
 import { generateScenario } from '../generate/plans.js';
 
@@ -14,15 +16,21 @@ export type ScenarioSource = Scenario & { generator?: GeneratorInputs; known?: s
 
 export function scenarioOfSeed({ generator, known: _, ...scenario }: ScenarioSource, seed: number): Scenario {
   if (generator !== undefined) return generateScenario({ pilot: scenario, ...generator }, seed);
-  const { program, definition } = scenario;
+  const { definition } = scenario;
+  const program = programOf(scenario);
   if (!program?.isGenerated) return withSeed(scenario, seed);
   const text = definition.inputGenerator!.generate(seed);
   const document = scenario.source as { program: object };
   const source = { ...document, program: { ...document.program, input: text } };
-  return withSeed({ ...scenario, source, program: { ...program, input: { ...program.input, text } } }, seed);
+  return withSeed(
+    withPlan({ ...scenario, source }, programSection, { ...program, input: { ...program.input, text } }),
+    seed,
+  );
 }
 
 /** Whether each seed has a scenario of its own, which must be saved in order to run it again. */
-export function generatesScenarios({ generator, program }: ScenarioSource): boolean {
+export function generatesScenarios(scenario: ScenarioSource): boolean {
+  const { generator } = scenario;
+  const program = programOf(scenario);
   return generator !== undefined || program?.isGenerated === true;
 }

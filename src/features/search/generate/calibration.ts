@@ -2,6 +2,7 @@ import { memberEventsOf } from '../../../../checkers/analysis/member-events.js';
 import { clientOperationsOf, ENDED_OK } from '../../../../checkers/analysis/operations.js';
 import type { SearchSetup } from '../../../banks/system/system.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import { membersOf } from '../../clusters/members/section.js';
 import { scriptEachAlone } from '../../services/observe/operation-scripts.js';
 import type { PilotObservation, PilotRuns } from '../explore/pilot-runs.js';
 import { toDuration } from './draws.js';
@@ -45,7 +46,7 @@ export async function runEachOperationAlone(
   hasLeader: boolean,
   runs: PilotRuns,
 ): Promise<LoneOperation[]> {
-  if (!pilot.members!.members.terminal && pilot.definition.spec.evidence === undefined) return [];
+  if (!membersOf(pilot)!.members.terminal && pilot.definition.spec.evidence === undefined) return [];
   const statedMs = pilot.definition.limits?.timeout === undefined ? 0 : pilot.limits.timeout / 1e6;
   const settings = {
     limits: { ...pilot.definition.limits, timeout: toDuration(Math.max(MIN_TIMEOUT_MS, statedMs)) },

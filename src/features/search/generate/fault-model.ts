@@ -4,7 +4,8 @@ import { FAULT_KINDS, type FaultKind, listFaultKinds, listGeneratedKinds } from 
 import type { FaultModel } from '../../../history/header.js';
 import { traitsOf } from '../../../history/traits.js';
 import { ALL_NODES, BUSIEST, parseAllBut } from '../../../run/faults/dynamic-targets.js';
-import { listSparedMembers } from '../../../scenario/conditions.js';
+import { clusterOf } from '../../clusters/adapter/api/members.js';
+import { listSparedMembers } from '../../clusters/members/section.js';
 import { type FaultContext, type FaultEntry, type FaultPermissions, isNonEmpty, usesDisk } from './ingredient.js';
 import type { SystemProfile } from './profile.js';
 
@@ -36,10 +37,12 @@ interface ModelInputs {
 
 /** Returns a test for whether the scenarios of a setup may have a kind of fault. */
 export function selectFaultKinds(
-  { spec, cluster }: System,
+  definition: System,
   setup: SearchSetup,
   { profile, faults = {} }: ModelInputs,
 ): (kind: FaultKind) => boolean {
+  const { spec } = definition;
+  const cluster = clusterOf(definition);
   const { assumesOnlyPartitions, persistsState } = traitsOf(spec);
   const system: SearchedSystem = {
     tolerates: { ...spec.tolerates, skew: spec.tolerates.skew ?? setup.skew === true },

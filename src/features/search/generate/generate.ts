@@ -5,6 +5,7 @@ import { traitsOf } from '../../../history/traits.js';
 import { parseDuration } from '../../../hosts/node-api/duration.js';
 import { BUSIEST } from '../../../run/faults/dynamic-targets.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import { clusterOf } from '../../clusters/adapter/api/members.js';
 import { createDraws, toDuration } from './draws.js';
 import { CRASHES_IN_STALLS, describeLongStalls, EXCLUSIVE_OUTAGES } from './exclusive-outages.js';
 import { type FaultChoice, isAllowedFault, permissionsOf, spareMembers } from './fault-model.js';
@@ -116,8 +117,9 @@ function beginsBefore({ at, when }: FaultEntry, ms: number): boolean {
 }
 
 /** A failure may be due to a size that the system file only claims to allow. */
-function formatDeployment({ definition: { name, cluster }, nodes }: Scenario, setup: SearchSetup): string {
-  const isOtherSize = cluster?.members.otherCounts !== undefined && setup.nodes !== nodes.length;
+function formatDeployment({ definition, nodes }: Scenario, setup: SearchSetup): string {
+  const { name } = definition;
+  const isOtherSize = clusterOf(definition)?.members.otherCounts !== undefined && setup.nodes !== nodes.length;
   return isOtherSize ? `${name} on ${setup.nodes} members (otherCounts)` : name;
 }
 

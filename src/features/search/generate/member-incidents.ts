@@ -1,5 +1,5 @@
 import { FAULT_KINDS, type FaultKind } from '../../../history/fault-kinds.js';
-import { nameMembersByGroup } from '../../clusters/adapter/api/members.js';
+import { clusterOf, nameMembersByGroup } from '../../clusters/adapter/api/members.js';
 import { createDraws, toDuration } from './draws.js';
 import { cut, listCallers, listDependencies, listServingNodes, resetConnectionsOf } from './fault-entries.js';
 import type { RunBasis } from './generate.js';
@@ -40,7 +40,7 @@ export function favoursIncidents(context: FaultContext, isLeaderCluster: boolean
 export function drawMemberIncident({ context: base, pilot, seed }: RunBasis, nth: number): Incident | undefined {
   const draw = createDraws(seed, 'incident');
   const { scale } = base;
-  const groups = [listServingNodes(base), ...Object.values(nameMembersByGroup(pilot.definition.cluster?.members))];
+  const groups = [listServingNodes(base), ...Object.values(nameMembersByGroup(clusterOf(pilot.definition)?.members))];
   const context = { ...base, draw, groups, start: base.start + scale * draw.between(1.5, 2.5) };
   const possible = ROTATION.filter((create) => create({ ...context, round: 0 }) !== undefined);
   const create = possible[nth % possible.length];

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { openSystemFile } from '../../../run/open-system.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
+import { clusterOf } from '../../clusters/adapter/api/members.js';
 import { generateScenario } from './plans.js';
 import { assumeMemberProfile } from './profile.js';
 import { createPilotScenario, searchSetupsOf } from './setups.js';
@@ -26,7 +27,7 @@ test.each([
 
 test('a title names the number of members only if it is one of otherCounts', () => {
   const system = openSystemFile(join(PACKAGE_ROOT, 'examples/databases/etcd/system.yaml'));
-  system.cluster!.members.otherCounts = [5];
+  clusterOf(system)!.members.otherCounts = [5];
   const setups = [{ nodes: 3 }, { nodes: 5 }];
   const space = {
     pilot: createPilotScenario(system, setups[0]!),

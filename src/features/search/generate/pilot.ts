@@ -2,6 +2,7 @@ import type { History } from '../../../history/history.js';
 import { traitsOf } from '../../../history/traits.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { hasNativeNodes } from '../../simulators/native/native-nodes.js';
+import { withListedStalls } from '../../simulators/stalls/section.js';
 import { createPilotRuns, type PilotObservation, type PilotRuns } from '../explore/pilot-runs.js';
 import type { PlannedOperation } from '../shrink/candidate.js';
 import { extractOperations } from '../shrink/freeze.js';
@@ -59,7 +60,7 @@ export function measureProfile(pilot: Scenario, faults: FaultChoice = {}, runs =
   const observe: Observe = (scenario, { isStorm, needsStalls } = {}) =>
     runs.observe(
       // Stalls are most of the cost of a native run. Only the runs that measure or limit a latency need them.
-      isNative && !needsStalls ? { ...scenario, stalls: [] } : scenario,
+      isNative && !needsStalls ? withListedStalls(scenario, []) : scenario,
       MAX_STEPS[isNative ? 'native' : 'portable'][isStorm ? 'storm' : 'probe'],
     );
   const calm = observeCalmRun(pilot, runs);

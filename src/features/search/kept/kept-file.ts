@@ -12,16 +12,13 @@ import type { PlannedNode, Scenario } from '../../../scenario/scenario.js';
 import { ScenarioError } from '../../../scenario/scenario-error.js';
 import { formatScenarioYaml, type ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { writeNewFile } from '../../../support/write-new-file.js';
+import { trialsOf } from '../../services/definition/trials.js';
 import { nodesToDocument } from '../shrink/candidate.js';
 import { slugOfFinding, wrapComment } from '../shrink/scenario-file.js';
+import { type KeptPlan, keptOf } from './section.js';
 
 /** Writes a failing scenario to `folder` as a regression test, and returns its path. It never replaces a file. */
-export function writeKeptFailure(
-  failing: Scenario,
-  kept: NonNullable<Scenario['kept']>,
-  summary: string,
-  folder: string,
-): string {
+export function writeKeptFailure(failing: Scenario, kept: KeptPlan, summary: string, folder: string): string {
   const document = {
     ...(failing.source as ScenarioFields),
     system: systemReference(failing.definition, folder),
@@ -56,8 +53,8 @@ export function openKeptFailures(searched: Scenario, folder: string): (Scenario 
       const file = join(folder, name);
       try {
         const other = openScenario(file);
-        if (other.trials !== undefined) return [{ file, problem: 'it has trials, which a search does not run' }];
-        if (other.kept === undefined) return [];
+        if (trialsOf(other) !== undefined) return [{ file, problem: 'it has trials, which a search does not run' }];
+        if (keptOf(other) === undefined) return [];
         const isAlike =
           other.definition === searched.definition && isDeepStrictEqual(programsOf(other), programsOf(searched));
         if (!isAlike) return [{ file, problem: 'it has another system or command' }];

@@ -5,6 +5,7 @@ import { checkInterruptibly } from '../../../run/simulate.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { planStalls } from '../../simulators/stalls/plan.js';
+import { listedStallsOf, withListedStalls } from '../../simulators/stalls/section.js';
 import { isOwnLine, toScenarioStall } from '../shrink/stalls.js';
 import { type KeptSchedule, separateOperations } from './nearby-schedule.js';
 import { openNearbySchedule } from './try-nearby.js';
@@ -40,7 +41,7 @@ async function observeStalls(
   stalls: ListedStall[],
   signal: AbortSignal | undefined,
 ): Promise<Record<'all' | 'late', StallEvent[]>> {
-  const { log } = (await checkInterruptibly(signal, { ...scenario, stalls }, Infinity)) ?? {};
+  const { log } = (await checkInterruptibly(signal, withListedStalls(scenario, stalls), Infinity)) ?? {};
   if (log === undefined) return { all: [], late: [] };
   return { all: readStallEvents(log), late: readStallEvents(log, clientOperationsOf(log).invoke[0]) };
 }
@@ -60,7 +61,7 @@ export async function planStallSchedules(
   events: number,
   signal: AbortSignal | undefined,
 ): Promise<StallSchedules> {
-  const { stalls = [] } = scenario;
+  const stalls = listedStallsOf(scenario) ?? [];
   const source = scenario.source as ScenarioFields;
   const limit = (max: number) => Math.ceil(max * Math.min(1, Math.max(1 / 4, CHEAP_EVENTS / events)));
   const old = [...new Set(stalls.map(({ at }) => at))];

@@ -3,6 +3,7 @@ import { integerIn, keyedRandom, randomSequence } from '../../../hosts/node-api/
 import type { Scenario, ScenarioLimits } from '../../../scenario/scenario.js';
 import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { LONG_OUTAGE_MS } from '../generate/time-scales.js';
+import { keptOf } from './section.js';
 
 /** By how much a schedule may stretch or compress times, as the logarithm of the factor. */
 const SPREADS = [0.05, 0.15, 0.15, 0.4, 0.7];
@@ -24,7 +25,9 @@ const MIN_SCHEDULES_OF_OLD_FAILURE = 20;
  * Returns how many nearby schedules `run` tries, or undefined unless the scenario is a failure that gets any. That of an earlier
  * release may have lost its exact schedule. A history records one schedule, so its replay tries no other.
  */
-export function countNearbySchedules({ kept, isMigrated, isRecorded, source }: Scenario): number | undefined {
+export function countNearbySchedules(scenario: Scenario): number | undefined {
+  const { isMigrated, isRecorded, source } = scenario;
+  const kept = keptOf(scenario);
   if (isRecorded) return undefined;
   const isOldFailure = isMigrated && (kept !== undefined || (source as ScenarioFields).generated === true);
   // With 0, the user states that the times are bounds.

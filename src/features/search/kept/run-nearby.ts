@@ -17,6 +17,7 @@ import { hasStallableNodes } from '../../../run/user-programs.js';
 import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { listUnreachedStalls } from '../../simulators/stalls/plan.js';
+import { listedStallsOf } from '../../simulators/stalls/section.js';
 import { isDeath } from '../explore/tally.js';
 import { listPassedPlaces, planStallSchedules } from './moved-stalls.js';
 import {
@@ -25,6 +26,7 @@ import {
   listNearbySchedules,
   listStretchedSchedules,
 } from './nearby-schedule.js';
+import { keptOf } from './section.js';
 import { openNearbySchedule, tryNearbySchedules } from './try-nearby.js';
 import { type WeighedSchedule, weighSchedule, withoutUntestedHits } from './weigh-schedule.js';
 
@@ -143,7 +145,12 @@ function chooseScheduleToShow<One extends WeighedSchedule & { asExpected: boolea
 function planControlSchedule({ scenario, verdict, log }: RunResult): KeptSchedule[] {
   const open = verdict.obligations.filter(isBlocking);
   const isStarved = open.some(({ kind }) => kind === 'answers') && open.every(({ cause }) => cause === 'starvation');
-  if (!isStarved || !isDeath(scenario.kept?.rule ?? '') || scenario.steps === undefined || scenario.faults.length === 0)
+  if (
+    !isStarved ||
+    !isDeath(keptOf(scenario)?.rule ?? '') ||
+    scenario.steps === undefined ||
+    scenario.faults.length === 0
+  )
     return [];
   const { invoke, end, isHarness } = clientOperationsOf(log!);
   const isDisturbed = directFaultLookupOf(log!);
@@ -166,7 +173,8 @@ async function planSchedules(
     // A user who lowers `nearby` wants few runs.
     ...listStretchedSchedules(document, log!.time[log!.length - 1], scenario.limits).slice(0, Math.floor(nearby / 2)),
   ];
-  const isRace = (scenario.stalls?.length ?? 0) > 0 || (source.stalls === 'random' && hasStallableNodes(scenario));
+  const isRace =
+    (listedStallsOf(scenario)?.length ?? 0) > 0 || (source.stalls === 'random' && hasStallableNodes(scenario));
   const places = isRace ? await listPassedPlaces(scenario, signal) : [];
   const gone = listUnreachedStalls(scenario, log!).join(' or ');
   if (places.length === 0)

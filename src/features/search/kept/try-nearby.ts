@@ -3,10 +3,12 @@ import { SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
 import { parseScenario } from '../../../scenario/parse.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { ScenarioError } from '../../../scenario/scenario-error.js';
+import { withPlan } from '../../../scenario/section.js';
 import { locatedPartsOf } from '../../../scenario/source-lines.js';
 import type { VariantResult } from '../variants/variant.js';
 import { openVariantRunner, type VariantRequest, type VariantRunnerOptions } from '../variants/variant-runner.js';
 import type { KeptSchedule } from './nearby-schedule.js';
+import { keptSection } from './section.js';
 
 /** Returns undefined if the changed times make the scenario invalid. */
 export function openNearbySchedule(
@@ -16,7 +18,8 @@ export function openNearbySchedule(
   const { file, definition, nodes, client, lines } = exact;
   try {
     // The history still tells the checkers what the file was kept for.
-    const { kept: _kept, ...scenario } = parseScenario(JSON.stringify(document), file, SCENARIO_CONTEXT, definition);
+    const parsed = parseScenario(JSON.stringify(document), file, SCENARIO_CONTEXT, definition);
+    const scenario = withPlan(parsed, keptSection, undefined);
     // Reports must cite the file, not the text that was parsed here.
     const parts = locatedPartsOf(exact);
     for (const [i, part] of locatedPartsOf(scenario).entries()) part.where = parts[i].where;

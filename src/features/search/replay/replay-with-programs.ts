@@ -30,6 +30,8 @@ import { listInheritedNames, withClientCommand, withNodeCommand } from '../../..
 import type { Scenario } from '../../../scenario/scenario.js';
 import { joinWithAnd } from '../../../support/format-text.js';
 import { whyConfigUntrusted } from '../../clusters/supervision/foreign-config.js';
+import { programOf } from '../../courses/program/section.js';
+import { trialsOf } from '../../services/definition/trials.js';
 import { describeEarlyStop, formatDivergence } from '../session/early-stop.js';
 import { compareEvents, type ReplayResult } from './replay.js';
 
@@ -102,7 +104,7 @@ export async function replayWithPrograms(
   const isSame = isSameProgram(was, is);
   const hasDiverged = comparison?.difference !== undefined;
   // Trials try the same races and faults in every release. Any other scenario of another release has lost its schedule.
-  const hasOtherSchedule = !areBothSimulated || (comparesVerdicts && scenario.trials === undefined);
+  const hasOtherSchedule = !areBothSimulated || (comparesVerdicts && trialsOf(scenario) === undefined);
   // With another schedule, or one that the same program has left, a bug that does not show may just have been lucky.
   const mayBeLuck = hasOtherSchedule || ((hasDiverged || comparesVerdicts) && (isSame || withheld.length > 0));
   const isInconclusive = mayBeLuck && (before.length > 0 || recorded.hasUnmetExpectation) && !isRecurring;
@@ -146,7 +148,7 @@ export function describeMissingPrograms(
 ): string | undefined {
   const scenario = parseRecordedScenario(history, file, system);
   const { nodes, definition } = scenario;
-  if (scenario.program !== undefined)
+  if (programOf(scenario) !== undefined)
     return 'replay never runs a command from a history. To repeat a whole program, use the "rerun" command of its report.';
   const untrusted = whyConfigUntrusted(scenario, withoutConfirmed(scenario.config, request.config));
   if (untrusted !== undefined)

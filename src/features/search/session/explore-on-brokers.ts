@@ -9,6 +9,7 @@ import type { PlannedRun } from '../../../app/run/plan-runs.js';
 import type { History } from '../../../history/history.js';
 import type { Report } from '../../../report/report.js';
 import { searchHostOf } from '../../../run/host-traits.js';
+import { outsideOf } from '../../clusters/outside/section.js';
 import { hashBehaviours } from '../explore/behaviours.js';
 import { createExplorationCollector, INTERRUPTED_REASON } from '../explore/collector.js';
 import { hashDeliveryOrder } from '../explore/coverage.js';
@@ -35,7 +36,8 @@ export async function exploreOnBrokers(
   context: AppContext,
   onSaved: (report: Report, history: History | undefined) => void,
 ): Promise<Exploration> {
-  const { outside, definition } = planned.scenario;
+  const { definition } = planned.scenario;
+  const outside = outsideOf(planned.scenario);
   // One cluster keeps several cores busy.
   const defaultJobs =
     outside?.parallel === false || searchHostOf(definition, false).hasCostlyRuns ? 1 : availableParallelism();

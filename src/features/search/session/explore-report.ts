@@ -17,6 +17,7 @@ import { joinWithAnd } from '../../../support/format-text.js';
 import { VERSION } from '../../../support/package-root.js';
 import { splitMessageLines } from '../../../support/plain-text.js';
 import { formatThousands, pluralize } from '../../../support/pluralize.js';
+import { programOf } from '../../courses/program/section.js';
 import { hasNativeNodes } from '../../simulators/native/native-nodes.js';
 import type { Exploration } from '../explore/exploration.js';
 import { generatesScenarios, type ScenarioSource, scenarioOfSeed } from '../explore/scenario-source.js';
@@ -300,7 +301,7 @@ export function formatExploreCoverage({
     pluralize(events, 'event'),
   ];
   // The harness sees no operations or messages of a whole program.
-  const covered = scenario.program ? 'the output of each run' : counts.join(', ');
+  const covered = programOf(scenario) ? 'the output of each run' : counts.join(', ');
   return `${covered}; ${formatThousands(tally.pass)} of ${pluralize(tally.runs, 'run')} passed; ${seconds.toFixed(1)} s, ${formatRate(tally.runs, seconds)}`;
 }
 

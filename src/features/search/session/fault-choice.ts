@@ -18,6 +18,7 @@ import { listFailoverGroups } from '../../clusters/adapter/api/failover.js';
 import { whyNoUpgrade } from '../../clusters/adapter/api/upgrade.js';
 import { planMembers } from '../../clusters/members/cluster-layout.js';
 import { whyNotInjectable } from '../../clusters/members/requirements.js';
+import { membersOf } from '../../clusters/members/section.js';
 import type { ScenarioSource } from '../explore/scenario-source.js';
 import { type FaultChoice, listOmittedFaults } from '../generate/fault-model.js';
 import type { SystemProfile } from '../generate/profile.js';
@@ -112,11 +113,17 @@ export function listInjectableFaults(
  * UsageError if the user has asked for one, or has declared one badly.
  */
 export function selectDeclaredFaults(
-  { definition: { spec }, members, config, host }: Scenario,
+  scenario: Scenario,
   features: AdapterFeatures,
   kinds: readonly FaultKind[],
   choice: FaultChoice,
 ): Pick<SystemProfile, 'faultKinds' | 'operator'> {
+  const {
+    definition: { spec },
+    config,
+    host,
+  } = scenario;
+  const members = membersOf(scenario);
   const section = members!.members;
   // A server that does not survive a crash may not survive a stop either, which can end with one.
   const restartable = planMembers(members!).flatMap(({ name, group: { stopSignal, withoutFaults = [] } }) => {

@@ -15,6 +15,7 @@ import type { ScenarioSource } from '../explore/scenario-source.js';
 import type { SeedTally } from '../explore/tally.js';
 import { openKeptFailures } from '../kept/kept-file.js';
 import { chooseSignatures, digestKeptFailure, isKeptFinding } from '../kept/known-findings.js';
+import { keptOf } from '../kept/section.js';
 import type { KeptFailureState } from './exploration-progress.js';
 
 /**
@@ -43,7 +44,7 @@ export function reviewKeptFailures(
       if (signal.aborted) break;
       if (ignored.includes(one.file)) continue;
       if ('problem' in one) files.push({ file: one.file, state: 'unknown', signatures: [], because: one.problem });
-      else if (findings?.map(ruleOfFinding).includes(ruleOfFinding(one.kept!.rule)) ?? true)
+      else if (findings?.map(ruleOfFinding).includes(ruleOfFinding(keptOf(one)!.rule)) ?? true)
         files.push(await runKeptFailure(one, request, withSignal(withMinorProgress(context), signal)));
     }
     const all = files.flatMap(({ signatures }) => signatures);
@@ -57,7 +58,8 @@ async function runKeptFailure(
   request: RunRequest,
   context: AppContext,
 ): Promise<KeptReview['files'][0]> {
-  const { file, kept } = scenario;
+  const { file } = scenario;
+  const kept = keptOf(scenario);
   const out = mkdtempSync(join(tmpdir(), 'touchstone-kept-'));
   try {
     const [planned] = planRuns([scenario], { out, sim: true }, context);

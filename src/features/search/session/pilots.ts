@@ -13,6 +13,8 @@ import type { Scenario } from '../../../scenario/scenario.js';
 import { isAutomaticSimulator } from '../../../scenario/simulator-choice.js';
 import { beginActivity, withActivity } from '../../../support/activity.js';
 import { readAdapterFeatures } from '../../clusters/adapter/adapter-process.js';
+import { clusterOf } from '../../clusters/adapter/api/members.js';
+import { membersOf } from '../../clusters/members/section.js';
 import { withNativeFallback } from '../../simulators/native-fallback.js';
 import { reportSlowStartups } from '../../simulators/simulated-programs.js';
 import { type Measurement, measureNodes } from '../explore/measure-nodes.js';
@@ -88,7 +90,7 @@ export async function calibrateProfile(pilot: Scenario, declared: SystemProfile,
     'lead' in declared.events,
     runs,
   );
-  for (const text of describeLoneOperations(alone, pilot.members!.members.prints)) context.onNotice(text);
+  for (const text of describeLoneOperations(alone, membersOf(pilot)!.members.prints)) context.onNotice(text);
   const slow = fitProfileToOperations(declared, alone, pilot.nodes.length);
   return { profile: slow ?? declared, slowRun: slow && alone[0].run };
 }
@@ -101,7 +103,7 @@ export async function readDeclaredProfile(
 ): Promise<SystemProfile> {
   const kinds = listInjectableFaults(pilot, { ...faults, ...(isAlone && { partition: false }) }, context.onNotice);
   const endLoading = beginActivity({ label: 'preparing', text: 'loading the adapter' });
-  const features = await readAdapterFeatures(pilot.definition.cluster!)
+  const features = await readAdapterFeatures(clusterOf(pilot.definition)!)
     .catch((error: Error) => {
       throw fileSystemErrorMessage(error) === undefined ? new UsageError(`${error.message}.`) : error;
     })

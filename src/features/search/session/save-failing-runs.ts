@@ -10,6 +10,7 @@ import { formatScenarioFor, saveScenarioDocument } from '../../../app/scenario-f
 import type { History } from '../../../history/history.js';
 import type { Report } from '../../../report/report.js';
 import type { RecordedSimulation } from '../../../run/run-options.js';
+import { programOf } from '../../courses/program/section.js';
 import { generatesScenarios, type ScenarioSource, scenarioOfSeed } from '../explore/scenario-source.js';
 import type { SeedTally } from '../explore/tally.js';
 import { type SeedBatchResult, withoutHungSeed } from '../explore/try-seeds.js';
@@ -51,7 +52,7 @@ export function createFailingRunSaver(
       if (!generatesScenarios(scenario) || report.history === undefined) return report;
       const file = join(dirname(report.history), 'scenario.yaml');
       writeOutputFile('--out', file, formatScenarioFor(failing.scenario, dirname(file)));
-      const { input } = failing.scenario.program ?? {};
+      const { input } = programOf(failing.scenario) ?? {};
       if (input !== undefined) writeOutputFile('--out', join(dirname(file), input.name), input.text);
       return { ...report, file, again: rerunArguments(failing, request, [asPathArgument(file)]) };
     }

@@ -7,6 +7,7 @@ import { DEFAULT_SHRINK_TIMEOUTS } from '../../../app/options/option-table.js';
 import type { RunRequest } from '../../../app/options/run-request.js';
 import { searchHostOf } from '../../../run/host-traits.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import { programOf } from '../../courses/program/section.js';
 import { type ShrunkFile, shrinkToFile } from '../shrink/scenario-file.js';
 import type { ShrinkOptions } from '../shrink/shrink.js';
 import { keepFailure } from './keep-failure.js';
@@ -17,7 +18,9 @@ export interface ShrinkObserver {
 }
 
 /** Returns the first of the violated rules, given in report order, that belongs to one of the scenario's own checks. */
-export function chooseRuleToShrink({ checks, program }: Scenario, violated: readonly string[]): string | undefined {
+export function chooseRuleToShrink(scenario: Scenario, violated: readonly string[]): string | undefined {
+  const { checks } = scenario;
+  const program = programOf(scenario);
   if (program !== undefined) return violated[0];
   return violated.find((rule) => withInvariantsCheck(checks).some(({ name }) => rule.startsWith(`${name}/`)));
 }

@@ -1,11 +1,14 @@
 import type { Scenario } from '../../../scenario/scenario.js';
 import { ddminAsync } from '../../../support/ddmin.js';
 import type { InputGenerator } from '../../courses/course/assignment.js';
+import { programOf } from '../../courses/program/section.js';
 import { minimizeStalls, reduceStalls } from './stalls.js';
 import type { ShrinkPass, ShrinkStrategy } from './strategy.js';
 
 /** Returns the strategy for a whole program. It removes stalls, and the lines of an input that the user did not write. */
-export function createProgramStrategy({ program, definition }: Scenario): ShrinkStrategy {
+export function createProgramStrategy(scenario: Scenario): ShrinkStrategy {
+  const { definition } = scenario;
+  const program = programOf(scenario);
   const inputPasses = program!.isGenerated ? [createInputPass(program!.input.text, definition.inputGenerator!)] : [];
   return {
     guess: (whole, _run, tester) => tester.search(whole, 0),

@@ -12,6 +12,7 @@ import { formatScenarioYaml } from '../../../scenario/yaml/writer.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { slugify } from '../../../support/slug.js';
 import { writeNewFile } from '../../../support/write-new-file.js';
+import { programOf } from '../../courses/program/section.js';
 import { hasNativeNodes } from '../../simulators/native/native-nodes.js';
 import { needsProbes } from './failure.js';
 import { type ShrinkOptions, type ShrunkScenario, shrink } from './shrink.js';
@@ -21,7 +22,7 @@ export function formatShrunkScenario(
   { rule, summary, document, originalOperations, operations, faults }: ShrunkScenario,
   source: Scenario,
 ): string {
-  const size = source.program
+  const size = programOf(source)
     ? document.stalls === 'random'
       ? 'random stalls'
       : pluralize(faults, 'stall')

@@ -11,6 +11,7 @@ import { hasUserPrograms } from '../../../run/user-programs.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { pluralize } from '../../../support/pluralize.js';
+import { programOf } from '../../courses/program/section.js';
 import { isDeath } from '../explore/tally.js';
 import { findRuleViolation } from '../variants/variant.js';
 import { openVariantRunner } from '../variants/variant-runner.js';
@@ -133,7 +134,7 @@ export async function shrink(
     let deadline: number | undefined;
     return { isOver: () => hasPassed((deadline ??= now() + timeoutMs * CHECK_TIME_SHARE)) };
   }
-  const strategy = original.program
+  const strategy = programOf(original)
     ? createProgramStrategy(original)
     : searchHostOf(original.definition, true).hasCostlyRuns
       ? EVIDENCE_STRATEGY

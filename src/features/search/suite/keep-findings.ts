@@ -15,6 +15,7 @@ import { withSeed } from '../../../scenario/overrides.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { slugify } from '../../../support/slug.js';
 import { writeNewFile } from '../../../support/write-new-file.js';
+import { trialsOf } from '../../services/definition/trials.js';
 import type { SuiteFinding } from '../../services/report/comparison.js';
 import { withReportedSimulator } from '../../simulators/native-fallback.js';
 import { chooseRuleToShrink } from '../session/shrink-failures.js';
@@ -62,7 +63,7 @@ function findScenarioFailure(
       .map(({ checker, violation }) => findingIdOf(checker, violation))
       .filter((id) => !isExcused(report, id));
     const rule = chooseRuleToShrink(scenario, unexcused);
-    if (rule === undefined || scenario.trials !== undefined) continue;
+    if (rule === undefined || trialsOf(scenario) !== undefined) continue;
     const alike = failures.filter((run) => run.number === number && listFindingIds(run.report.checks).includes(rule));
     const seeded = alike
       .slice(0, MAX_SHRINK_ATTEMPTS)
@@ -90,7 +91,7 @@ export function keepFailedSteps(
   const failed = runs
     .filter((run) => failsConformance(run, isExcused) && run.report.verdict === 'fail')
     .map(({ number, report }) => withSeed(suite.selected[number - 1]!.scenario, report.seed))
-    .find(({ steps, trials }) => steps !== undefined && trials === undefined);
+    .find((one) => one.steps !== undefined && trialsOf(one) === undefined);
   if (summary.host !== 'sim' && failed !== undefined)
     return `Kept the failed scenario as ${keepFailedScenario(failed, request.saveFailures)}.`;
   const hasKeptFile = shrunk.some((file) => 'path' in file) || Boolean(summary.comparison?.findings.length);

@@ -24,7 +24,7 @@ import type { Scenario } from '../../../scenario/scenario.js';
 import { addIfAbsent } from '../../../support/collections.js';
 import { slugify } from '../../../support/slug.js';
 import { publishWork } from '../../../support/work-channel.js';
-import { hasSavedStore } from '../../clusters/adapter/api/members.js';
+import { hasSavedStore, membersOf } from '../../clusters/members/section.js';
 import { createPilotRuns } from '../../search/explore/pilot-runs.js';
 import { createPilotScenario } from '../../search/generate/setups.js';
 import { isSingleMachine, restrictSetups } from '../../search/session/explore-system.js';
@@ -71,7 +71,7 @@ export interface DerivationObserver {
  * the members cannot be shared, so repeated rows are dropped here. Only a service or a dry run has the table.
  */
 function createRowListener(pilot: Scenario, { onOperation, isDryRun }: DerivationObserver) {
-  const isService = pilot.members!.requests !== undefined || hasSavedStore(pilot);
+  const isService = membersOf(pilot)!.requests !== undefined || hasSavedStore(pilot);
   if (onOperation === undefined || !(isService || isDryRun)) return undefined;
   const shown = new Set<string>();
   let hasShownGiven = false;

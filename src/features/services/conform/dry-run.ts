@@ -15,6 +15,7 @@ import { estimateSuiteSeconds } from '../../../conform/time-estimate.js';
 import { maskReportText } from '../../../history/output-masking.js';
 import type { NodeOutput } from '../../../hosts/sim/simulator.js';
 import { writeNodeOutput } from '../../../run/run.js';
+import { trialsOf } from '../definition/trials.js';
 import type { ComparisonPreview } from '../perform/rounds/preview.js';
 import { createSessionPool, type SessionPool } from '../perform/sessions/session-pool.js';
 import { type DerivationObserver, nameSuiteFile } from './derived-scenarios.js';
@@ -97,7 +98,7 @@ async function findUncompared(
   context: AppContext,
   signal: AbortSignal,
 ): Promise<ComparisonPreview | undefined> {
-  const runs = selected.filter(({ scenario, isDerived }) => isDerived && scenario.trials !== undefined);
+  const runs = selected.filter(({ scenario, isDerived }) => isDerived && trialsOf(scenario) !== undefined);
   if (runs.length === 0) return undefined;
   const progress = context.openProgress();
   progress.show('finding the noise', 'serial runs of each request');

@@ -11,6 +11,7 @@ import { planRuns } from '../../../app/run/plan-runs.js';
 import type { ConformHooks } from '../../../conform/conform-hooks.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import { trialsOf } from '../definition/trials.js';
 import { canShareMembers, type SessionPool } from '../perform/sessions/session-pool.js';
 
 /** What all runs of one command share. */
@@ -87,9 +88,10 @@ function canReplace(early: Scenario, final: Scenario): boolean {
 }
 
 /** A finding has been watched for long before it was confirmed. It is enough, unless a baseline needs all findings. */
-function hasWaitedEnough({ scenario: { trials }, run }: FirstRace, final: Scenario): boolean {
+function hasWaitedEnough({ scenario, run }: FirstRace, final: Scenario): boolean {
+  const trials = trialsOf(scenario);
   const isSettled = trials!.brief === true && run.report.findingFile !== undefined;
-  return isSettled || final.trials!.wait! <= trials!.wait! + WAIT_TOLERANCE;
+  return isSettled || trialsOf(final)!.wait! <= trials!.wait! + WAIT_TOLERANCE;
 }
 
 /** Simulates the first requests of the shared members a second time, unless that has been done. Returns both histories. */

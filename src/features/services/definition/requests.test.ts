@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openSystemFile } from '../../../run/open-system.js';
 import { maskSecrets, resetSecrets } from '../../../support/redact.js';
+import { clusterOf } from '../../clusters/adapter/api/members.js';
 
 const parent = mkdtempSync(join(tmpdir(), 'requests-'));
 afterAll(() => rmSync(parent, { recursive: true }));
@@ -54,7 +55,7 @@ test.each([
   `http: POST /, body: '{"id": 1}', headers: {Content-Type: application/x-ndjson}`,
   `http: POST /, body: '{"id": 1}', headers: {Content-Type: text/plain}`,
   'http: POST /, body: {query: "mutation {pay(id: {id}) {a {b c}}}"}, args: {id: 1}',
-])('accepts %s', (operation) => expect(load(operation).cluster!.requests!.op).toBeDefined());
+])('accepts %s', (operation) => expect(clusterOf(load(operation))!.requests!.op).toBeDefined());
 
 test('a row of "errors" may be a negative code of JSON-RPC', () => {
   const { spec } = load('http: POST /', 'errors: {-32001: refused}');
@@ -68,13 +69,14 @@ test('the spec, which a history records, has the fields of "errorsIn"', () => {
 });
 
 test('other braces in a key are text', () => {
-  const { cluster } = load('http: POST /, args: {seat: 1}, body: {"/users/{name}": [{"{seat}": 1}]}');
+  const cluster = clusterOf(load('http: POST /, args: {seat: 1}, body: {"/users/{name}": [{"{seat}": 1}]}'));
   expect(cluster!.requests!.op.keyPlaceholders).toEqual(['seat']);
 });
 
 test('an operation overrides the defaults, and clients wait for all its attempts', () => {
   const operation = 'http: GET /, retries: 1, headers: {a: null, b: 3}';
-  const { cluster, limits, spec } = load(operation, 'requests: {timeout: 4s, headers: {A: 1, B: 2}}');
+  const { limits, spec } = load(operation, 'requests: {timeout: 4s, headers: {A: 1, B: 2}}');
+  const cluster = clusterOf(load(operation, 'requests: {timeout: 4s, headers: {A: 1, B: 2}}'));
   expect(cluster!.requests!.op).toMatchObject({ port: 'web', timeoutMs: 4000 });
   expect([cluster!.requests!.op.headers, limits, spec.readOnly]).toEqual([
     { b: '3' },

@@ -4,6 +4,7 @@ import type { Scenario } from '../../../scenario/scenario.js';
 import { getOrCreate, groupByKey } from '../../../support/collections.js';
 import { nameMembersByGroup } from '../../clusters/adapter/api/members.js';
 import { ALL_CLIENTS } from '../../clusters/faults/lose-reply.js';
+import { membersOf } from '../../clusters/members/section.js';
 import { serverKindOf } from '../../clusters/traffic/protocols.js';
 import { type CausedExchange, findCausedExchanges, type TracedTraffic } from './caused-exchanges.js';
 import { findMiddleIterations } from './loops.js';
@@ -232,7 +233,8 @@ function labelExchanges(caused: readonly CausedExchange[]) {
   });
 }
 
-export function createGroupLookup({ members }: Pick<Scenario, 'members'>): GroupLookup {
+export function createGroupLookup(scenario: Pick<Scenario, 'plans'>): GroupLookup {
+  const members = membersOf(scenario);
   const groups = Object.entries(nameMembersByGroup(members!.members));
   return (member) => groups.find(([, all]) => all.includes(member))?.[0];
 }

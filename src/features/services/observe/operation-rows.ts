@@ -3,7 +3,7 @@ import { clientOperationsOf } from '../../../../checkers/analysis/operations.js'
 import { findReportedError } from '../../../history/error-table.js';
 import { ADAPTER_NAME, GIVEN_CLIENT, userOfArguments } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/exchange.js';
-import { hasSavedStore } from '../../clusters/adapter/api/members.js';
+import { hasSavedStore } from '../../clusters/members/section.js';
 import type { OperationProblem, OperationRow, RequestEnding } from '../model/operation-row.js';
 import { listBeforeRequests, omitRoutine } from '../model/routine.js';
 import type { TracedRun } from '../model/traced-run.js';

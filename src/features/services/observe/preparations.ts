@@ -5,6 +5,7 @@ import { sourceOfReference } from '../../../history/references.js';
 import { clipWireText } from '../../../history/secret-fields.js';
 import type { NodeOutput } from '../../../hosts/sim/simulator.js';
 import { groupByKey } from '../../../support/collections.js';
+import { clusterOf } from '../../clusters/adapter/api/members.js';
 import { flattenReply } from '../compare/state/rows.js';
 import { isAdapterRequest } from '../model/conflicts.js';
 import type { WireStep } from '../model/wire-steps.js';
@@ -212,7 +213,8 @@ async function prepareReads(
   const servedAfter = new Map<string, Preparation>();
   const failingReads = new Map<string, string>();
   // `cluster.requests` has the operations that are declared with `http` or `nats`.
-  const { cluster, spec } = inputs.pilot.definition;
+  const { spec } = inputs.pilot.definition;
+  const cluster = clusterOf(inputs.pilot.definition);
   const { reads } = listScriptedOperations(inputs);
   for (const name of reads.filter((read) => cluster?.requests?.[read] && isObserved(inputs, read))) {
     const alone = await trace(scriptAlone(inputs, name));

@@ -1,6 +1,7 @@
 import type { Scenario } from '../../../scenario/scenario.js';
 import { joinWithAnd } from '../../../support/format-text.js';
 import { pluralize } from '../../../support/pluralize.js';
+import { membersOf } from '../../clusters/members/section.js';
 import { nameTrialSubject } from '../model/trials.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';
 import type { ServiceModel } from '../observe/service-model.js';
@@ -48,7 +49,8 @@ export function describeFaultsOnMemory(faultedUpdates: readonly string[], { reme
 }
 
 /** Names the groups whose data cannot be read, and the routes whose protocol is not decoded. A route is "SENDER RECEIVER". */
-export function describeUnseen({ members }: Scenario, { found }: ServiceModel): string[] {
+export function describeUnseen(scenario: Scenario, { found }: ServiceModel): string[] {
+  const members = membersOf(scenario);
   const called = new Set(found.flatMap(({ route, accesses }) => (accesses.length > 0 ? route.split(' ')[1] : [])));
   const unsaved = [...called].filter((name) => members!.members.groups?.[name]?.state === undefined);
   const undecoded = found.flatMap(({ exchange, route }) => (exchange.message ? [] : route.replace(' ', ' to ')));

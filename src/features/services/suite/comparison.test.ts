@@ -14,7 +14,7 @@ function openWallet(name: string, lines = ''): Scenario {
   const file = join(folder, `${name}.yaml`);
   writeFileSync(file, readFileSync(join(folder, 'system.yaml'), 'utf8') + lines);
   const definition = openSystemFile(file);
-  return { definition, members: definition.cluster } as Scenario;
+  return { definition, plans: definition.plans } as Scenario;
 }
 
 test('the comparison does not replace the suite of a caller that adds checkers', () => {

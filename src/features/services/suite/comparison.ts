@@ -3,7 +3,7 @@ import { canonicalJson } from '../../../history/json/exact-json.js';
 import { faultModelOf } from '../../../scenario/conditions.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { groupByKey } from '../../../support/collections.js';
-import { hasSavedStore } from '../../clusters/adapter/api/members.js';
+import { hasSavedStore } from '../../clusters/members/section.js';
 import { toDuration } from '../../search/generate/draws.js';
 import { withoutResourceIds } from '../model/conflicts.js';
 import { estimateLagMs } from '../model/lag.js';

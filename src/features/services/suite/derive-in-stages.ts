@@ -1,5 +1,6 @@
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import { getOrCreate } from '../../../support/collections.js';
+import { trialsOf } from '../definition/trials.js';
 import type { OperationRow } from '../model/operation-row.js';
 import type { TracedRun } from '../model/traced-run.js';
 import { chooseComparisonUse } from './comparison.js';
@@ -82,8 +83,8 @@ function markOutOfTime(suite: DerivedSuite): DerivedSuite {
 /** Returns the scenarios with which a suite begins, as long as they race an operation with itself. */
 function listFirstRaces({ scenarios }: DerivedSuite): DerivedScenario[] {
   const ordered = scenarios.toSorted((a, b) => (a.priority ?? 0) - (b.priority ?? 0));
-  const isSelfRace = ({ scenario: { trials } }: DerivedScenario) =>
-    trials?.races.some(([a, b]) => a.operation === b.operation) === true;
+  const isSelfRace = ({ scenario }: DerivedScenario) =>
+    trialsOf(scenario)?.races.some(([a, b]) => a.operation === b.operation) === true;
   const end = ordered.findIndex((one) => !isSelfRace(one) || one.priority !== ordered[0].priority);
   return end < 0 ? ordered : ordered.slice(0, end);
 }

@@ -1,4 +1,5 @@
 import type { Scenario } from '../../../scenario/scenario.js';
+import { membersOf } from '../../clusters/members/section.js';
 import { hasServerGroup, whyNoProxies } from '../../clusters/setup/proxy-use.js';
 import { toDuration } from '../../search/generate/draws.js';
 import { listScriptedOperations, scriptAllInTurn, scriptEachAlone } from '../observe/operation-scripts.js';
@@ -105,7 +106,7 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
   const testsOverlap = !isCompared && !inputs.sharesMembers;
   const forRules = await scriptForRules(inputs, scripts, pairs, model, testsOverlap ? trace : undefined);
   // An adapter may send the requests of a race one at a time, and without the traffic that would go unnoticed.
-  const hidesOverlaps = pairs.forRules.length > 0 && !seesTraffic && pilot.members!.adapter !== undefined;
+  const hidesOverlaps = pairs.forRules.length > 0 && !seesTraffic && membersOf(pilot)!.adapter !== undefined;
   const unseenWrites = model ? describeUnseenWrites(inputs, listScriptedOperations(scripts).updates, model) : [];
   return {
     ...common,

@@ -1,5 +1,6 @@
 import { FAULT_KINDS, type FaultKind } from '../../../history/fault-kinds.js';
 import { nameMembersByGroup } from '../../clusters/adapter/api/members.js';
+import { membersOf } from '../../clusters/members/section.js';
 import { toDuration } from '../../search/generate/draws.js';
 import type { FaultEntry } from '../../search/generate/ingredient.js';
 import { restrictSerialOperations, thinkTimeFor } from '../../search/generate/load.js';
@@ -137,7 +138,7 @@ export function faultEachGroup(inputs: SuiteInputs, lagMs: number, leaseMs: numb
     duration: toDuration(ms),
   });
   // Such as `[['db', ['db1', 'db2']]]`.
-  const groups = Object.entries(nameMembersByGroup(pilot.members!.members));
+  const groups = Object.entries(nameMembersByGroup(membersOf(pilot)!.members));
   const servingMembers = pilot.nodes.map(({ id }) => id);
   function placeOf(member: string): MemberPlace {
     for (const [group, peers] of groups) if (peers.includes(member)) return { group, peers };

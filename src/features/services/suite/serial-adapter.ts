@@ -1,3 +1,4 @@
+import { membersOf } from '../../clusters/members/section.js';
 import { workloadStartTime } from '../../search/shrink/timeline.js';
 import { SERIAL_ADAPTER_ADVICE } from '../compare/obligations.js';
 import { wereSentInTurn } from '../model/conflicts.js';
@@ -25,7 +26,7 @@ export async function reviewOverlap(
   trace: ScriptTracer,
 ): Promise<Pick<DerivedSuite, 'omissions' | 'whyUnknown'>> {
   // Without an adapter, the system file declares the requests, and those are always sent concurrently.
-  if (inputs.pilot.members!.adapter === undefined) return { omissions: [] };
+  if (membersOf(inputs.pilot)!.adapter === undefined) return { omissions: [] };
   // `together` are the two requests, and `preparing` are the entries that lead to the state in which they work.
   const { preparing, together } = race.firstRace;
   const burst = Array.from({ length: BURST_SIZE }, (_, i) => ({ ...together[i % 2], client: `c${i + 1}` }));

@@ -1,5 +1,6 @@
 import { faultModelOf } from '../../../scenario/conditions.js';
 import { joinWithAnd } from '../../../support/format-text.js';
+import { clusterOf } from '../../clusters/adapter/api/members.js';
 import { nameKeyTable } from '../compare/state/rows.js';
 import { canTear, countLastingEffects } from '../model/tearing.js';
 import { findWaiver, nameTrialSubject } from '../model/trials.js';
@@ -59,7 +60,8 @@ function needsNoOwnCrash(
   special: SpecialStates,
   { name, scripts }: FaultedUpdate,
 ): boolean {
-  const { cluster, finalRead, spec } = inputs.pilot.definition;
+  const { finalRead, spec } = inputs.pilot.definition;
+  const cluster = clusterOf(inputs.pilot.definition);
   // A retry after a crash meets a member that has forgotten the first attempt. The user's own adapter may retry too.
   const isSentOnce = cluster!.requests?.[name]?.retries === 0;
   const hasOtherState =

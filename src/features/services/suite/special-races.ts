@@ -3,7 +3,7 @@ import { USER_ARGUMENT } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/exchange.js';
 import { readReference, sourceOfReference } from '../../../history/references.js';
 import { TX_ARGUMENT } from '../../../run/clients/operation-builders.js';
-import { hasSavedStore } from '../../clusters/adapter/api/members.js';
+import { hasSavedStore } from '../../clusters/members/section.js';
 import { areInConflict } from '../model/conflicts.js';
 import { mayWrite } from '../model/wire-steps.js';
 import { findLimit, type LimitState } from '../observe/limits.js';

@@ -1,8 +1,8 @@
 import type { SearchSetup } from '../../../banks/system/system.js';
 import type { FaultKind } from '../../../history/fault-kinds.js';
-import { listSparedMembers } from '../../../scenario/conditions.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { truncateText } from '../../../support/format-text.js';
+import { listSparedMembers } from '../../clusters/members/section.js';
 import { selectFaultKinds } from '../../search/generate/fault-model.js';
 import { chooseRequirements } from '../../search/generate/generate.js';
 import type { SystemProfile } from '../../search/generate/profile.js';

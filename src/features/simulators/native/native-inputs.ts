@@ -9,6 +9,7 @@ import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { findFolderSources, findPythonModuleSources, findSources, kindOfPath } from '../../../support/source-files.js';
 import { listMemberGroups, type MembersPlan } from '../../clusters/adapter/api/members.js';
 import { memberSearchPath } from '../../clusters/members/requirements.js';
+import { membersOf } from '../../clusters/members/section.js';
 import { listMemberPrograms } from '../../clusters/simulated/programs.js';
 import { digestExecutable, holdsCode, identifyNativeRun } from './identity.js';
 import { findNativeProgram, type NativeProgram } from './program.js';
@@ -44,7 +45,7 @@ export function describeNativeInputs(
   scenario: Scenario,
   nodeCommands: readonly (readonly string[])[],
 ): NonNullable<Header['native']> {
-  const plan = scenario.members;
+  const plan = membersOf(scenario);
   const memberPrograms = plan ? listPrograms(plan) : [];
   const inputs = plan
     ? [findMemberInputs(plan, scenario.config)]
@@ -68,7 +69,9 @@ export function describeNativeInputs(
 }
 
 /** Returns the user's own files among those that the scenario's programs consist of. It builds nothing. */
-export function listProgramSources({ members, nodes, config }: Scenario): string[] {
+export function listProgramSources(scenario: Scenario): string[] {
+  const { nodes, config } = scenario;
+  const members = membersOf(scenario);
   const inputs = members
     ? [findMemberInputs(members, config)]
     : nodes.flatMap(({ run }) =>

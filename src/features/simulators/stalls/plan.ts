@@ -3,7 +3,9 @@ import { readStallEvents } from '../../../history/stall-events.js';
 import { traitsOf } from '../../../history/traits.js';
 import type { LinkStalls } from '../../../hosts/node-api/stalls.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import { keptOf } from '../../search/kept/section.js';
 import { hasNativeNodes } from '../native/native-nodes.js';
+import { listedStallsOf, longStallsOf } from './section.js';
 
 /** A busy operating system can deschedule a thread for about this long, and the usual timeouts of nodes are far longer. */
 const LONGEST_STALL = 20e6;
@@ -13,16 +15,17 @@ const SHARE_OF_TIMEOUT = 1 / 25;
 export function planStalls(scenario: Scenario): LinkStalls {
   const { limits, definition, source } = scenario;
   const isOff = !traitsOf(definition.spec).stallsByDefault && (source as { stalls?: unknown }).stalls === undefined;
-  const stalls = isOff ? [] : scenario.stalls;
+  const stalls = isOff ? [] : listedStallsOf(scenario);
   const shortestTimeout = Math.min(limits.quiet, limits.settle, limits.timeout, limits.start);
   return {
     longest: Math.min(LONGEST_STALL, shortestTimeout * SHARE_OF_TIMEOUT),
-    ...(stalls ? { listed: stalls } : scenario.longStalls && { long: scenario.longStalls }),
+    ...(stalls ? { listed: stalls } : longStallsOf(scenario) && { long: longStallsOf(scenario) }),
   };
 }
 
 /** Returns the places at which a listed stall never happened, as after an edit that moves a line. */
-export function listUnreachedStalls({ stalls = [] }: Pick<Scenario, 'stalls'>, history: History): string[] {
+export function listUnreachedStalls(scenario: Pick<Scenario, 'plans'>, history: History): string[] {
+  const stalls = listedStallsOf(scenario) ?? [];
   const unreached = new Set(stalls.map(({ at }) => at));
   if (unreached.size > 0) for (const { at } of readStallEvents(history)) unreached.delete(at);
   return [...unreached];
@@ -30,7 +33,7 @@ export function listUnreachedStalls({ stalls = [] }: Pick<Scenario, 'stalls'>, h
 
 /** A kept failure needs no warning, because it looks for the new place. */
 export function warnUnreachedStalls(scenario: Scenario, history: History): string[] {
-  return (scenario.kept ? [] : listUnreachedStalls(scenario, history)).map(
+  return (keptOf(scenario) ? [] : listUnreachedStalls(scenario, history)).map(
     (at) =>
       `no ${hasNativeNodes(scenario) ? 'thread' : 'goroutine'} stalled at ${at}; if that line has moved, change it under "stalls"`,
   );

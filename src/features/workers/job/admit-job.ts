@@ -19,7 +19,7 @@ import { findBuildDifference, findProgramDifference, findSystemDifference, type 
 import { whyDocumentRefused, whyNotDistributable } from './describe-job.js';
 import { digestProgram, digestSystemFile, ownBuildDigest } from './digests.js';
 import { type FileDigests, type JobDescription, type ProgramDigest, parseJobDescription } from './job-description.js';
-import { digestScenario, scenarioDataOf } from './scenario-data.js';
+import { digestScenario, scenarioDataOf, workerPlansOf } from './scenario-data.js';
 
 /** The flags of a worker that name code. Apart from the shipped programs, the worker runs nothing else. */
 export interface WorkerPrograms {
@@ -102,13 +102,11 @@ function assembleScenario(job: JobDescription, programs: OwnPrograms): Scenario 
   const clientCommands = programs.client === undefined ? [] : [splitCommand(programs.client, '--client')];
   const scenario: Scenario = {
     ...scenarioDataOf(parsed),
+    plans: { ...scenarioDataOf(parsed).plans, ...workerPlansOf(parsed) },
     file: job.scenario.file,
     source: job.scenario.document,
     seed: parsed.seed,
     definition,
-    // The document has no such keys, so these come only from the worker's own system.
-    outside: parsed.outside,
-    members: parsed.members,
     nodes: chooseNodePrograms(parsed, job, programs),
     ...(job.client && {
       client: {

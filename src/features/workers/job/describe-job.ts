@@ -5,6 +5,7 @@ import { locatedPartsOf } from '../../../scenario/source-lines.js';
 import { VERSION } from '../../../support/package-root.js';
 import { PLACEHOLDER_START } from '../../../support/secret-placeholders.js';
 import { hasConfigTemplates, whyConfigUntrusted } from '../../clusters/supervision/foreign-config.js';
+import { programOf } from '../../courses/program/section.js';
 import type { ScenarioSource } from '../../search/explore/scenario-source.js';
 import { createPilotScenario } from '../../search/generate/setups.js';
 import { digestProgram, digestSystemFile, ownBuildDigest } from './digests.js';
@@ -51,7 +52,7 @@ function describePrograms({ nodes }: Scenario): JobDescription['programs'] {
 /** Returns the reason why every worker would refuse a scenario, or undefined if there is none. */
 export function whyNotDistributable(scenario: ScenarioSource): string | undefined {
   if (scenario.host === 'nats') return 'the scenario sets host: nats, but workers only simulate.';
-  if (scenario.program !== undefined) return 'workers do not run whole programs.';
+  if (programOf(scenario) !== undefined) return 'workers do not run whole programs.';
   const { definition, generator } = scenario;
   const allowed = definition.node?.inheritEnv ?? [];
   const listed = scenario.nodes.flatMap(({ run }) => ('command' in run && run.inheritEnv) || []);

@@ -17,7 +17,6 @@ const FIELD_ORIGINS = {
   given: 'job',
   workload: 'job',
   steps: 'job',
-  trials: 'job',
   features: 'job',
   requirements: 'job',
   emits: 'job',
@@ -26,9 +25,6 @@ const FIELD_ORIGINS = {
   faults: 'job',
   tolerates: 'job',
   isMigrated: 'job',
-  kept: 'job',
-  stalls: 'job',
-  longStalls: 'job',
   checks: 'job',
   expect: 'job',
   targets: 'job',
@@ -41,25 +37,32 @@ const FIELD_ORIGINS = {
   definition: 'worker',
   nodes: 'worker',
   client: 'worker',
-  outside: 'worker',
-  members: 'worker',
   isRecorded: 'never',
   hasConfigOverride: 'never',
   live: 'never',
-  program: 'never',
-  plans: 'job',
-} as const satisfies Record<keyof Scenario, 'job' | 'label' | 'worker' | 'never'>;
+  plans: 'by plan',
+} as const satisfies Record<keyof Scenario, 'job' | 'label' | 'worker' | 'never' | 'by plan'>;
+
+/** The plans that are `job` by the same rule. No other plan is taken from a job. */
+const JOB_PLANS = ['trials', 'kept', 'stalls'];
+
+function pickPlans({ plans = {} }: Scenario, names: readonly string[]) {
+  return Object.fromEntries(names.flatMap((name) => (plans[name] === undefined ? [] : [[name, plans[name]]])));
+}
+
+/** Returns the plans that come from the worker's own system file, because a job cannot have their keys. */
+export const workerPlansOf = (scenario: Scenario) => pickPlans(scenario, ['members', 'outside']);
 
 type DataField = {
   [Field in keyof Scenario]-?: (typeof FIELD_ORIGINS)[Field] extends 'job' ? Field : never;
 }[keyof Scenario];
 
 /** The part of a scenario that is only data, so that a worker may accept it from a queue. */
-export type ScenarioData = Pick<Scenario, DataField>;
+export type ScenarioData = Pick<Scenario, DataField | 'plans'>;
 
 export function scenarioDataOf(scenario: Scenario): ScenarioData {
   const fields = Object.entries(scenario).filter(([field]) => FIELD_ORIGINS[field as keyof Scenario] === 'job');
-  return Object.fromEntries(fields) as ScenarioData;
+  return { ...Object.fromEntries(fields), plans: pickPlans(scenario, JOB_PLANS) } as ScenarioData;
 }
 
 /** The keys that a job's scenario may have. A key that is added to the language is refused until it is listed here. */

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
 import { findMissingServer } from '../../../../src/features/clusters/members/requirements.js';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { openSystemFile } from '../../../../src/run/open-system.js';
@@ -12,7 +13,7 @@ import { probeNativeLink } from '../../../support/native-link.js';
 const DATA = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata/groups');
 const testGroups = testUnlessMissing(
   probeNativeLink(),
-  findMissingServer(openSystemFile(join(DATA, 'system.yaml')).cluster!),
+  findMissingServer(clusterOf(openSystemFile(join(DATA, 'system.yaml')))!),
 );
 const folder = mkdtempSync(join(tmpdir(), 'groups-'));
 afterAll(discardPooledProcesses);

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
 import { findMissingServer } from '../../../../src/features/clusters/members/requirements.js';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { openSystemFile } from '../../../../src/run/open-system.js';
@@ -10,7 +11,7 @@ import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
 
 const SYSTEM = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata/mysql/system.yaml');
-const testServer = testUnlessMissing(probeNativeLink(), findMissingServer(openSystemFile(SYSTEM).cluster!));
+const testServer = testUnlessMissing(probeNativeLink(), findMissingServer(clusterOf(openSystemFile(SYSTEM))!));
 
 const out = mkdtempSync(join(tmpdir(), 'mysql-'));
 afterAll(discardPooledProcesses);

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
 import { findMissingServer } from '../../../../src/features/clusters/members/requirements.js';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { repeatRun } from '../../../../src/run/determinism.js';
@@ -39,7 +40,7 @@ function buildWithDotnet(cwd: string): void {
 
 for (const name of SERVERS) {
   const system = openSystemFile(join(parent, name, 'system.yaml'));
-  const testServer = testUnlessMissing(probeNativeLink(), findMissingServer(system.cluster!));
+  const testServer = testUnlessMissing(probeNativeLink(), findMissingServer(clusterOf(system)!));
   testServer(`${name} passes a crash in the simulator, and its run repeats`, async () => {
     if (name === 'aspnet') buildWithDotnet(join(parent, name));
     const scenario = openScenario(join(parent, 'crash.yaml'), system);

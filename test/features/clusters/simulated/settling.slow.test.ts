@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
 import { findMissingServer } from '../../../../src/features/clusters/members/requirements.js';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { openSystemFile } from '../../../../src/run/open-system.js';
@@ -13,7 +14,7 @@ const TESTDATA = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata/s
 const systemOf = (service: string) => join(TESTDATA, service, 'system.yaml');
 const testService = testUnlessMissing(
   probeNativeLink(),
-  findMissingServer(openSystemFile(systemOf('ends-early')).cluster!),
+  findMissingServer(clusterOf(openSystemFile(systemOf('ends-early')))!),
 );
 
 const folder = mkdtempSync(join(tmpdir(), 'settling-'));

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
+import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
 import { openPcapFile } from '../../../../src/features/clusters/capture/pcap-file.js';
 import { findMissingServer } from '../../../../src/features/clusters/members/requirements.js';
 import { readTraffic } from '../../../../src/features/clusters/report/run-traffic.js';
@@ -32,7 +33,7 @@ const missingTshark = probeProgram('tshark', folder, 'tshark', '--version');
 const testService = testUnlessMissing(
   missingTshark,
   probeNativeLink(),
-  findMissingServer(openSystemFile(system).cluster!),
+  findMissingServer(clusterOf(openSystemFile(system))!),
 );
 
 /** Returns Wireshark's summary of each packet, and expects it to have no complaint except about resets. */

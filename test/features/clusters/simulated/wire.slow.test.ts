@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
 import { findMissingServer, whyNoNamespaces } from '../../../../src/features/clusters/members/requirements.js';
 import { measureMemberProfile } from '../../../../src/features/search/generate/member-pilot.js';
 import { generateWithIngredients } from '../../../../src/features/search/generate/plans.js';
@@ -182,7 +183,7 @@ testUnlessMissing(missingLink, probeProgram('Go', folder, 'go', 'version'))(
 testUnlessMissing(
   missingLink,
   missingBroker,
-  findMissingServer(openSystemFile(join(folder, 'traffic/system.yaml')).cluster!),
+  findMissingServer(clusterOf(openSystemFile(join(folder, 'traffic/system.yaml')))!),
 )('service errors, advisory locks and implicit rollbacks are shown as such', async () => {
   expect(listExchanges('traffic/scenario.yaml').map(summarizeExchange)).toEqual(
     expect.arrayContaining([

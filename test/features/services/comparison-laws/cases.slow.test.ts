@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { formatKindFindings, parseKindResult } from '../../../../bench/comparing/kinds/catalog.js';
+import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
 import { findMissingServer } from '../../../../src/features/clusters/members/requirements.js';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { openSystemFile } from '../../../../src/run/open-system.js';
@@ -51,7 +52,7 @@ afterAll(() => rmSync(out, { recursive: true, force: true }));
 
 for (const { name, title, bug } of CASES) {
   const system = join(PACKAGE_ROOT, 'test/features/services/comparison-laws/testdata', name, 'system.yaml');
-  const testIfInstalled = testUnlessMissing(probeNativeLink(), findMissingServer(openSystemFile(system).cluster!));
+  const testIfInstalled = testUnlessMissing(probeNativeLink(), findMissingServer(clusterOf(openSystemFile(system))!));
 
   testIfInstalled(`${name}: ${title}`, async () => {
     const only = bug ? ['--only', bug.race] : [];

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseKindResult } from '../../../../bench/comparing/kinds/catalog.js';
+import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
 import { findMissingServer } from '../../../../src/features/clusters/members/requirements.js';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { openSystemFile } from '../../../../src/run/open-system.js';
@@ -21,7 +22,7 @@ const locateSystem = (name: string) =>
 
 const testIfInstalled = testUnlessMissing(
   probeNativeLink(),
-  findMissingServer(openSystemFile(locateSystem('job-ships-anyway')).cluster!),
+  findMissingServer(clusterOf(openSystemFile(locateSystem('job-ships-anyway')))!),
 );
 
 /** Returns the exit code, and then the findings. */

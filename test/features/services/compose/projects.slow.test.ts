@@ -1,7 +1,9 @@
 /** Converts each project in testdata/, whose last part is the expected system file. UPDATE_GOLDEN=1 rewrites that part. */
+
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
 import { openSystemFile } from '../../../../src/run/open-system.js';
 import { convertComposeText, listComposeProjects, writeComposeProject } from '../../../support/compose-projects.js';
 
@@ -25,5 +27,5 @@ test('a password is read from the file of its secret when the system file is loa
     system,
     files['system.yaml']!.replace(/UNFINISHED.*/, 'buy: {http: POST /buy}').replace(/UNFINISHED.*/, ''),
   );
-  expect(openSystemFile(system).cluster!.members.groups!.store!.password).toBe('not-a-real-key');
+  expect(clusterOf(openSystemFile(system))!.members.groups!.store!.password).toBe('not-a-real-key');
 });

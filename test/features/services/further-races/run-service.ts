@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
 import { findMissingServer } from '../../../../src/features/clusters/members/requirements.js';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { openSystemFile } from '../../../../src/run/open-system.js';
@@ -26,7 +27,7 @@ export function writeSystemFile(system: object): string {
 }
 
 export function testWithServers(system: object) {
-  return testUnlessMissing(probeNativeLink(), findMissingServer(openSystemFile(writeSystemFile(system)).cluster!));
+  return testUnlessMissing(probeNativeLink(), findMissingServer(clusterOf(openSystemFile(writeSystemFile(system)))!));
 }
 
 export function conformWith(system: object, flags: readonly string[]) {

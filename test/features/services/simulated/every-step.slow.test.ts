@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
 import { findMissingServer } from '../../../../src/features/clusters/members/requirements.js';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { openSystemFile } from '../../../../src/run/open-system.js';
@@ -15,7 +16,7 @@ const systemOf = (service: string) => join(TESTDATA, service, 'system.yaml');
 const testService = (service: string) =>
   testUnlessMissing(
     probeNativeLink(),
-    findMissingServer(openSystemFile(systemOf(service)).cluster!),
+    findMissingServer(clusterOf(openSystemFile(systemOf(service)))!),
     service === 'undecoded' ? probeProgram('MariaDB', PACKAGE_ROOT, 'mariadbd', '--version') : undefined,
   );
 

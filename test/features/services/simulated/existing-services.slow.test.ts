@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
 import { findMissingServer } from '../../../../src/features/clusters/members/requirements.js';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { findNativeLink } from '../../../../src/features/simulators/native/build.js';
@@ -13,7 +14,7 @@ import { probeNativeLink } from '../../../support/native-link.js';
 
 const DATA = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata');
 const SERVICE = join(DATA, 'existing-service/system.yaml');
-const testService = testUnlessMissing(probeNativeLink(), findMissingServer(openSystemFile(SERVICE).cluster!));
+const testService = testUnlessMissing(probeNativeLink(), findMissingServer(clusterOf(openSystemFile(SERVICE))!));
 const folder = mkdtempSync(join(tmpdir(), 'existing-services-'));
 afterAll(discardPooledProcesses);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
 import { findMissingServer } from '../../../../src/features/clusters/members/requirements.js';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { openSystemFile } from '../../../../src/run/open-system.js';
@@ -13,7 +14,7 @@ const JOBS = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata/job-q
 const GROUPS = join(JOBS, '../groups');
 const testServers = testUnlessMissing(
   probeNativeLink(),
-  findMissingServer(openSystemFile(join(GROUPS, 'system.yaml')).cluster!),
+  findMissingServer(clusterOf(openSystemFile(join(GROUPS, 'system.yaml')))!),
 );
 const folder = mkdtempSync(join(tmpdir(), 'service-faults-'));
 afterAll(discardPooledProcesses);

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { load } from 'js-yaml';
+import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
 import { findMissingServer } from '../../../../src/features/clusters/members/requirements.js';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { openSystemFile } from '../../../../src/run/open-system.js';
@@ -66,7 +67,7 @@ testOnRedis("of a worker's many rounds and faults, those that lose the job are s
 
 const testOnPostgres = testUnlessMissing(
   probeNativeLink(),
-  findMissingServer(openSystemFile(join(JOBS, '../causes/exit-reason/system.yaml')).cluster!),
+  findMissingServer(clusterOf(openSystemFile(join(JOBS, '../causes/exit-reason/system.yaml')))!),
 );
 
 testOnPostgres('the first error after a fault is quoted, although other lines surround it', async () => {

@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
 import { findMissingServer } from '../../../../src/features/clusters/members/requirements.js';
 import { openSystemFile } from '../../../../src/run/open-system.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
@@ -56,7 +57,7 @@ export function testStack(
     rmSync(scratch, { recursive: true, force: true });
   });
   const missing = [
-    findMissingServer(openSystemFile(join(source, 'system.yaml')).cluster!),
+    findMissingServer(clusterOf(openSystemFile(join(source, 'system.yaml')))!),
     ...probes.map((probe) => probeProgram(probe.split(' ')[0]!, scratch, 'sh', '-c', probe)),
   ];
 

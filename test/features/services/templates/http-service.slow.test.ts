@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
 import { findMissingServer } from '../../../../src/features/clusters/members/requirements.js';
 import { openSystemFile } from '../../../../src/run/open-system.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
@@ -11,7 +12,7 @@ import { probeNativeLink } from '../../../support/native-link.js';
 const { top, home, shell } = useInstalledPackage();
 const testService = testUnlessMissing(
   probeNativeLink(),
-  findMissingServer(openSystemFile(join(PACKAGE_ROOT, 'examples/bookings/system.yaml')).cluster!),
+  findMissingServer(clusterOf(openSystemFile(join(PACKAGE_ROOT, 'examples/bookings/system.yaml')))!),
 );
 
 testService("the README's service fails where it is installed", async () => {

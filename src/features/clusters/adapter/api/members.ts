@@ -103,6 +103,11 @@ export interface MembersDefinition {
   folder: string;
 }
 
+/** Returns the real servers that Touchstone starts for each run of the system. `spec.members` describes them too. */
+export function clusterOf({ plans }: { plans?: Readonly<Record<string, unknown>> }): MembersDefinition | undefined {
+  return plans?.members as MembersDefinition | undefined;
+}
+
 /** What the checks of a set-up need, which may run before the whole system file has been compiled. */
 export type SetupPlace = Omit<MembersDefinition, 'adapter'>;
 
@@ -185,10 +190,6 @@ export function mapMemberGroups(
 ): MembersSection {
   const groups = Object.entries(members.groups ?? {}).map(([name, group]) => [name, { ...group, ...change(group) }]);
   return { ...members, ...change(members), ...(members.groups && { groups: Object.fromEntries(groups) }) };
-}
-
-export function hasSavedStore({ members }: { members?: MembersPlan | undefined }): boolean {
-  return listMemberGroups(members!.members).some(({ group }) => group.state !== undefined);
 }
 
 export function readyPatternOf({ ready }: MemberGroupSection): string | undefined {

@@ -1,7 +1,7 @@
 import type { TrialEvent } from '../../../../history/trial-events.js';
-import { listTrialRequests } from '../../../../scenario/scenario.js';
 import { isAcknowledged } from '../../compare/serial-runs.js';
 import { listNetPaths, subtractStates } from '../../compare/state/states.js';
+import { listTrialRequests, trialsOf } from '../../definition/trials.js';
 import { limitTimerWatch } from '../../waits.js';
 import type { TrialTask } from '../trial/task.js';
 import { addNoise, findSerialRuns, keyOfSerialRun, type Order, type Round, tracesOf } from './round.js';
@@ -51,7 +51,7 @@ function* markTimerWork(
   const { serial, runner } = round;
   if (round.usesFreshMembers || runner.pace.isDryRun) return;
   // The late work of any earlier run may have been done during this one.
-  const singles = listTrialRequests(runner.ports.run.scenario.trials).map((request) => [request]);
+  const singles = listTrialRequests(trialsOf(runner.ports.run.scenario)).map((request) => [request]);
   const byKey = new Map([order, ...singles].map((one) => [keyOfSerialRun(round, one), one]));
   const orders = [...byKey.values()].filter((one) => findSerialRuns(round, one).length > 0);
   const isUsual = (path: string) =>

@@ -3,6 +3,7 @@ import type { OperationStep } from '../../../../scenario/scenario.js';
 import { addIfAbsent, getOrCreate } from '../../../../support/collections.js';
 import { mayDifferInDuration } from '../../compare/noise/durations.js';
 import { isAcknowledged } from '../../compare/serial-runs.js';
+import { trialsOf } from '../../definition/trials.js';
 import { limitTimerWatch } from '../../waits.js';
 import type { RecordedSerialRun } from '../trial/cross-trial-state.js';
 import { runSerially, runSlowed } from '../trial/reference-trials.js';
@@ -180,7 +181,7 @@ export function* watchTimers(round: Round, paths?: readonly string[]): TrialTask
   const { runner } = round;
   const { crossTrial } = runner;
   const { scenario, host } = runner.ports.run;
-  const isNeeded = scenario.trials!.first === undefined || round.serial.unsteady !== undefined;
+  const isNeeded = trialsOf(scenario)!.first === undefined || round.serial.unsteady !== undefined;
   const canWatch = !round.usesFreshMembers && !runner.pace.isDryRun && isNeeded;
   // Data that a request changes in every run is compared, whatever a timer does to it.
   const areChangedByRequests = paths?.every(round.serial.isAlwaysChanged);

@@ -1,7 +1,9 @@
 import { getOrCreate } from '../../../../support/collections.js';
 import { sum } from '../../../../support/numbers.js';
+import { membersOf } from '../../../clusters/members/section.js';
 import { isAcknowledged } from '../../compare/serial-runs.js';
 import { pathOfCell } from '../../compare/state/rows.js';
+import { trialsOf } from '../../definition/trials.js';
 import type { TrialTask } from '../trial/task.js';
 import { ruleOutMemory } from './fresh-starts.js';
 import { addNoise, NewRoundError, type Order, type Round, UnsteadyError } from './round.js';
@@ -190,7 +192,7 @@ function countsUpEvenly(samples: readonly Sample[], path: string, maxStep: numbe
 
 /** A client's retry may count twice, and nothing follows a tally through a fault. So a service with retries gets fresh members. */
 function mayBeTally({ runner }: Round, samples: readonly Sample[], path: string): boolean {
-  const { requests } = runner.ports.run.scenario.members!;
+  const { requests } = membersOf(runner.ports.run.scenario)!;
   const isSentOnce = requests !== undefined && Object.values(requests).every(({ retries }) => retries === 0);
   return isSentOnce && samples.every((sample) => listValues(sample, path).every((value) => /^\d+$/.test(value)));
 }
@@ -202,7 +204,7 @@ const RUNS_FOR_COPIED_COUNTER = 3;
  * Sequences have been moved to eight digits. A smaller number may be a count of items, which must be compared.
  */
 function* copiesCounter(round: Round, order: Order, path: string): TrialTask<boolean> {
-  const { races } = round.runner.ports.run.scenario.trials!;
+  const { races } = trialsOf(round.runner.ports.run.scenario)!;
   const other = races.flat().find(({ operation, follows }) => !follows && operation !== order[0]?.operation);
   if (other === undefined || order.length !== 1 || isMasked(round, path)) return false;
   const samples: Sample[] = [];

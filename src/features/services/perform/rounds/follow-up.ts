@@ -17,6 +17,7 @@ import { keyOfJobs } from '../../compare/queues/queue-data.js';
 import { isAcknowledged } from '../../compare/serial-runs.js';
 import type { ChangedRow } from '../../compare/state/rows.js';
 import { listChangedPaths, toNetState } from '../../compare/state/states.js';
+import { trialsOf } from '../../definition/trials.js';
 import { addEarlyRuns, areDifferentUpdates, hasEarlyRun } from '../controls/early-runs.js';
 import { findRareTimersInTrial } from '../controls/rare-timers.js';
 import { listReplyControls } from '../controls/reply-controls.js';
@@ -285,7 +286,7 @@ function* repeatSerialRunsPatiently(
   { observations, plan, longWait, changedAfter }: Investigation,
 ): TrialTask {
   const { ports, pace } = round.runner;
-  const isShortWaitEnough = plan.requests.length > 1 || ports.run.scenario.trials!.isWatchedElsewhere;
+  const isShortWaitEnough = plan.requests.length > 1 || trialsOf(ports.run.scenario)!.isWatchedElsewhere;
   // `raceLead` is the time by which a race with a hold may outlast a serial run.
   const leastWait = isShortWaitEnough ? round.wait + pace.raceLead : longWait;
   const sent = observations[0].requests;

@@ -3,6 +3,7 @@ import type { OperationStep, Scenario } from '../../../../scenario/scenario.js';
 import { groupByKey } from '../../../../support/collections.js';
 import { UNCOMPARED_REASONS, type UncomparedPath } from '../../compare/noise/uncompared.js';
 import { listChangedPaths, listRowsOfState } from '../../compare/state/states.js';
+import { trialsOf } from '../../definition/trials.js';
 import { beginRound, findSerialRuns, NewRoundError, type Round, UnsteadyError } from '../controls/round.js';
 import { listUnexplainedColumns } from '../controls/variation-controls.js';
 import type { TrialTask } from '../trial/task.js';
@@ -63,7 +64,7 @@ export function* previewComparison(
   const countTriesLeft = ({ operation }: OperationStep) => triesLeft.get(operation) ?? MAX_SCENARIOS_PER_OPERATION;
   let isQuiet = false;
   for (const scenario of scenarios) {
-    const { races, breaks, reads } = scenario.trials!;
+    const { races, breaks, reads } = trialsOf(scenario)!;
     const byOperation = groupByKey(
       [...races.flat(), ...breaks].filter(({ follows }) => !follows),
       ({ operation }) => operation,

@@ -11,6 +11,7 @@ import {
   subtractStates,
   toNetState,
 } from '../../compare/state/states.js';
+import { trialsOf } from '../../definition/trials.js';
 import type { WireStep } from '../../model/wire-steps.js';
 import { studyLastRequest } from '../controls/early-runs.js';
 import { findSerialRuns, type Order, type Round, tracesOf } from '../controls/round.js';
@@ -42,7 +43,7 @@ type PairOrders = { alone: StudiedOrder; second: StudiedOrder }[];
 
 /** Call this for each pair of a round in turn, when both of its orders have run. */
 export function findRedundancy(round: Round, pair: Order): Redundancy | undefined {
-  const { trials } = round.runner.ports.run.scenario;
+  const trials = trialsOf(round.runner.ports.run.scenario);
   if (trials!.maxSteps !== undefined || trials!.first !== undefined || trials!.readsAfter) return undefined;
   const studied = [pair.toReversed(), pair].map((order) => ({
     alone: studyOrder(round, order.slice(1)),

@@ -5,11 +5,13 @@ import { faultModelOf } from '../../../../scenario/conditions.js';
 import type { OperationStep } from '../../../../scenario/scenario.js';
 import { groupByKey } from '../../../../support/collections.js';
 import { joinWithAnd } from '../../../../support/format-text.js';
+import { membersOf } from '../../../clusters/members/section.js';
 import { RUNS_TO_CONTEST } from '../../compare/noise/bookkeeping.js';
 import { isAcknowledged } from '../../compare/serial-runs.js';
 import { pathOfCell } from '../../compare/state/rows.js';
 import { listRowsOfState } from '../../compare/state/states.js';
 import { describeTrialReply } from '../../compare/trial-results.js';
+import { trialsOf } from '../../definition/trials.js';
 import { PROMPT_WORK_NS } from '../../model/timer-work.js';
 import type { WireStep } from '../../model/wire-steps.js';
 import { explainsChange } from '../../plan/unseen-writes.js';
@@ -49,7 +51,7 @@ export interface RoundListener {
 /** Runs the round. Returns whether any request has changed the state. Throws UnsteadyError if equal serial runs differ, or TrialError. */
 export function* runRound(round: Round, { onMeasured, onTest }: RoundListener): TrialTask<boolean> {
   const { ports, pace } = round.runner;
-  const { races, breaks: faulted, reads } = ports.run.scenario.trials!;
+  const { races, breaks: faulted, reads } = trialsOf(ports.run.scenario)!;
   // A request that follows another needs that one's result, so it never runs alone.
   const tested = [...races.flat(), ...faulted].filter(({ follows }) => !follows);
   yield* runEachAlone(round, reads, tested);
@@ -197,7 +199,7 @@ function* requireSharedLogin(round: Round, request: OperationStep): TrialTask {
 /** Plans and runs the crashes and losses at the steps of one request from the scenario's `breaks`. */
 function* testFaults(round: Round, tests: TestRunner, request: OperationStep): TrialTask {
   const { scenario } = round.runner.ports.run;
-  const { breaks: faulted, crashes } = scenario.trials!;
+  const { breaks: faulted, crashes } = trialsOf(scenario)!;
   const omit = (text: string) => noteOmission(round, text);
   const studied = study(round, request);
   if (!(yield* canTestRecovery(round, request))) {
@@ -229,7 +231,7 @@ function noteUnseenWrites(round: Round, { request, allSteps, groupOf }: StudiedR
   const unseen = rows.flatMap(({ table, source: { name } }) => {
     // A call to a stub has no source, because it is itself a step.
     const source = crossTrial.sources.get(name);
-    return source === undefined || explainsChange(source, allSteps, groupOf, scenario.members!.members) ? [] : table;
+    return source === undefined || explainsChange(source, allSteps, groupOf, membersOf(scenario)!.members) ? [] : table;
   });
   if (unseen.length === 0) return;
   const tables = joinWithAnd([...new Set(unseen)].sort().map((table) => `"${table}"`));

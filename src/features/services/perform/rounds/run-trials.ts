@@ -2,9 +2,10 @@ import type { TrialsEvent } from '../../../../history/trial-events.js';
 import { createScenarioDriver } from '../../../../run/drivers/scenario-driver.js';
 import type { Scenario } from '../../../../scenario/scenario.js';
 import { joinWithAnd } from '../../../../support/format-text.js';
-import { hasSavedStore } from '../../../clusters/adapter/api/members.js';
+import { hasSavedStore } from '../../../clusters/members/section.js';
 import type { Unsteadiness } from '../../compare/serial-runs.js';
 import { describeTrialReply, formatWaiver } from '../../compare/trial-results.js';
+import { trialsOf } from '../../definition/trials.js';
 import { chooseTrialPace, type TrialPace, toDryRunPace } from '../../waits.js';
 import { UNMOVED_COUNTERS } from '../controls/moved-counters.js';
 import { beginRound, NewRoundError, RememberedError, type Round, UnsteadyError } from '../controls/round.js';
@@ -128,7 +129,8 @@ export function createTrials(ports: TrialPorts, crossTrial: CrossTrialState) {
 /** One slow scenario may be due to the other operation of its pair. */
 const SLOW_LEAD = 2;
 
-function listOperations({ trials }: Scenario): string[] {
+function listOperations(scenario: Scenario): string[] {
+  const trials = trialsOf(scenario);
   return [...new Set([...trials!.races.flat(), ...trials!.breaks].map(({ operation }) => operation))];
 }
 
@@ -148,7 +150,7 @@ function listAttempts(
   { givenLimits, neededWaits }: CrossTrialState,
   { wait: statedWait, batch, slowWait }: TrialPace,
 ): Attempt[] {
-  const { fresh, readsAfter } = scenario.trials!;
+  const { fresh, readsAfter } = trialsOf(scenario)!;
   const usesFreshMembers = !hasSavedStore(scenario) || fresh === true || readsAfter !== undefined;
   const known = listOperations(scenario).flatMap((name) => neededWaits.get(name) ?? []);
   const wait = Math.max(statedWait, ...known.flatMap((one) => (one.lead >= SLOW_LEAD ? one.wait : [])));
@@ -243,7 +245,7 @@ function* prepareAttempt(runner: TrialRunner, attempt: Attempt, cause: string | 
 function explainOwnMembers(scenario: Scenario): string | undefined {
   if (!hasSavedStore(scenario))
     return 'No store can be restored. To avoid this, start the database with "use", or add the key "state"';
-  return scenario.trials!.readsAfter && "A read answers from a member's memory. To avoid this, turn off that cache";
+  return trialsOf(scenario)!.readsAfter && "A read answers from a member's memory. To avoid this, turn off that cache";
 }
 
 /**

@@ -4,6 +4,7 @@ import { addIfAbsent } from '../../../../support/collections.js';
 import { maskSecrets } from '../../../../support/redact.js';
 import { findAnomaly, findHeldJob, listDifferingPaths, listUnfinishedJobs } from '../../compare/compare-trial.js';
 import { describeTrialReply } from '../../compare/trial-results.js';
+import { trialsOf } from '../../definition/trials.js';
 import { findWaiver, hasOverlap, nameTrialSubject } from '../../model/trials.js';
 import type { WireStep } from '../../model/wire-steps.js';
 import { DEFAULT_MAX_STEPS } from '../../plan/choose-steps.js';
@@ -51,7 +52,7 @@ export function hasWaiver({ runner }: Round, subject: string): boolean {
 
 export function createTestRunner(round: Round, onTest: (name: string) => void) {
   const { runner } = round;
-  const { first, brief } = runner.ports.run.scenario.trials!;
+  const { first, brief } = trialsOf(runner.ports.run.scenario)!;
   /** The symptoms of the findings so far, by subject. */
   const knownSymptoms = new Map<string, Set<string>>();
   /** The subjects whose two requests have overlapped in some trial. */

@@ -1,3 +1,4 @@
+import { trialsOf } from '../../definition/trials.js';
 import { beginRound, NewRoundError, UnsteadyError } from '../controls/round.js';
 import { addSerialRun, ensureTwoSerialRuns } from '../controls/round-serial-runs.js';
 import type { TrialTask } from '../trial/task.js';
@@ -15,7 +16,7 @@ import type { TrialRunner } from '../trial/trial-runner.js';
 export function* watchSerialRuns(runner: TrialRunner): TrialTask<boolean> {
   const { ports, pace } = runner;
   const round = beginRound(runner, 1);
-  const orders = [[], ports.run.scenario.trials!.breaks.slice(0, 1)];
+  const orders = [[], trialsOf(ports.run.scenario)!.breaks.slice(0, 1)];
   const longWait = Math.max(pace.wait, Math.min(pace.patience, pace.long));
   try {
     yield* ensureTwoSerialRuns(round, orders);

@@ -6,7 +6,7 @@ import {
 } from '../../../../../test/support/fake-service/run-fake.js';
 import { ATOMIC, createRepairingService, LOST_UPDATE } from '../../../../../test/support/fake-service/services.js';
 import type { RunResult } from '../../../../run/result.js';
-import type { Scenario } from '../../../../scenario/scenario.js';
+import { type ScenarioTrials, trialsOf } from '../../definition/trials.js';
 import { confirmByReruns } from './confirm-finding.js';
 
 const RACE = createFakeScenario(['pay', 'pay']);
@@ -14,9 +14,9 @@ const FAULTS = createFakeScenario(['pay']);
 
 /** Returns the verdict that replaces that of `screened`, and the trials of each further run, which `service` serves. */
 async function confirm(screened: RunResult, service: FakeService) {
-  const reruns: Scenario['trials'][] = [];
+  const reruns: (ScenarioTrials | undefined)[] = [];
   const result = await confirmByReruns(screened, async (scenario) => {
-    reruns.push(scenario.trials);
+    reruns.push(trialsOf(scenario));
     return runFakeService(service, scenario, screened.host);
   });
   return { verdict: result && describeFakeRun(result), reruns };
@@ -89,6 +89,6 @@ test('a failure of another check may be a reaction to a restore, so it needs fre
 test('if a finding on shared members does not repeat, the whole scenario decides on members of its own', async () => {
   expect(await confirm({ ...runFakeService(LOST_UPDATE, RACE), isExcerpt: true }, ATOMIC)).toEqual({
     verdict: expect.stringMatching(/^pass; .*on members that other scenarios had used, but not on new ones/),
-    reruns: [expect.objectContaining({ first: 'at once' }), RACE.trials],
+    reruns: [expect.objectContaining({ first: 'at once' }), trialsOf(RACE)],
   });
 });

@@ -36,7 +36,6 @@ import type { TrialTest } from '../../../../history/trial-events.js';
 import type { RunResult } from '../../../../run/result.js';
 import { runScenario } from '../../../../run/run.js';
 import type { ScenarioRunOptions } from '../../../../run/run-options.js';
-import { withFirstTrial, withOnlyTrial } from '../../../../scenario/overrides.js';
 import type { Scenario } from '../../../../scenario/scenario.js';
 import { splitMessageLines } from '../../../../support/plain-text.js';
 import { maskSecrets } from '../../../../support/redact.js';
@@ -49,6 +48,8 @@ import {
 } from '../../compare/findings/explain-finding.js';
 import { FINDING_REPEATS } from '../../compare/obligations.js';
 import { trialResultsOf } from '../../compare/trial-results.js';
+import { withFirstTrial, withOnlyTrial } from '../../definition/trial-overrides.js';
+import { trialsOf } from '../../definition/trials.js';
 import { EARLY_REDELIVERY } from '../../model/trials.js';
 import { hasKnownCause, isFaultSymptom, toSymptom } from '../../report/causes.js';
 import { listDataFindings, listFailingTrials, nameDataFindings } from '../../report/data-findings.js';
@@ -159,7 +160,7 @@ export async function confirmFinding(
     const hasLongWaits =
       options.host.kind !== 'sim' &&
       test?.list === 'breaks' &&
-      (test.index === 0 || scenario.trials!.breaks.length === 1);
+      (test.index === 0 || trialsOf(scenario)!.breaks.length === 1);
     return hasLongWaits && sessions && screened.isExcerpt && canOverlap(saved)
       ? confirmBesideWatch(saved, withOnlyTrial(screened.scenario, test), sessions, { ...options, onProgress })
       : runScenario(saved, { ...options, onProgress, snapshots: allowTestedSnapshots(saved, options.host) });
@@ -190,7 +191,7 @@ export function confirmByReruns(
 ): Promise<RunResult | undefined> {
   /** Returns undefined if the result of `run` stands. `isPatientRerun` says that it repeats a hurried trial of a fault. */
   async function confirm(run: RunResult, isPatientRerun: boolean): Promise<RunResult | undefined> {
-    const { trials } = run.scenario;
+    const trials = trialsOf(run.scenario);
     if (trials === undefined || run.verdict.verdict !== 'fail' || signal?.aborted) return undefined;
     const finding = run === screened ? chosen : findComparisonFinding(run.checks);
     if (finding === undefined) return trials.fresh ? undefined : confirmWithFreshMembers(run, rerun);
@@ -231,7 +232,7 @@ function hasNeededFreshMembers({ log }: RunResult): boolean {
 
 /** Returns true if other trials have not run or are undecided. A rerun that passes with only this trial would hide that. */
 function hasOtherOpenTrials({ scenario, verdict }: RunResult, { index }: TrialTest): boolean {
-  return index < scenario.trials!.breaks.length - 1 || verdict.obligations.some(isBlocking);
+  return index < trialsOf(scenario)!.breaks.length - 1 || verdict.obligations.some(isBlocking);
 }
 
 /** Confirms a failure that the comparison did not find, such as an exit. */

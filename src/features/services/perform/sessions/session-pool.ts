@@ -3,7 +3,7 @@ import { firstDivergence } from '../../../../run/determinism.js';
 import type { RecordedSimulation } from '../../../../run/run-options.js';
 import type { Scenario } from '../../../../scenario/scenario.js';
 import { publishWork } from '../../../../support/work-channel.js';
-import { hasSavedStore } from '../../../clusters/adapter/api/members.js';
+import { hasSavedStore } from '../../../clusters/members/section.js';
 import {
   allowSnapshots,
   isDueToSnapshots,
@@ -12,6 +12,7 @@ import {
 } from '../../../clusters/simulated/snapshot-runs.js';
 import { discardPooledProcesses } from '../../../simulators/lockstep/pool.js';
 import type { SnapshotUse } from '../../../simulators/native/snapshots.js';
+import { trialsOf } from '../../definition/trials.js';
 import type { TracedRun, TraceSettings } from '../../model/traced-run.js';
 import type { ComparisonPreview } from '../rounds/preview.js';
 import type { GivenLimits } from '../trial/cross-trial-state.js';
@@ -53,7 +54,7 @@ const REPEATED_TRACES = 3;
 
 /** Returns whether `conform` may run a scenario on shared members. Only one that it has derived is known to suit them. */
 export function canShareMembers(scenario: Scenario): boolean {
-  const { trials } = scenario;
+  const trials = trialsOf(scenario);
   // `trials.first` is set if the run must confirm a finding, which takes members of its own. With `trials.fresh`, or with `readsAfter`
   // (reads that show the members' memory), every trial needs fresh members.
   const isScreening = trials !== undefined && trials.first === undefined && !trials.fresh && !trials.readsAfter;

@@ -3,6 +3,8 @@ import type { NodeOutput } from '../../../../hosts/sim/simulator.js';
 import { createRunHeader } from '../../../../run/header.js';
 import type { ScenarioRunOptions } from '../../../../run/run-options.js';
 import type { Scenario } from '../../../../scenario/scenario.js';
+import { withPlan } from '../../../../scenario/section.js';
+import { trialsSection } from '../../definition/trials.js';
 import type { GivenLimits } from '../trial/cross-trial-state.js';
 import { type EventRange, writeExcerpt } from '../trial/excerpt.js';
 import { createSessionDriver, type SessionTask } from './session-driver.js';
@@ -124,7 +126,7 @@ export function openSession(
 /** Returns a scenario that starts the same members, with enough clients for any later one, and sends nothing. */
 function withoutRequests(scenario: Scenario): Scenario {
   const clients = Array.from({ length: Math.max(2, scenario.nodes.length) }, (_, i) => `c${i + 1}`);
-  return { ...scenario, steps: [], trials: { races: [], breaks: [], reads: [], clients } };
+  return withPlan({ ...scenario, steps: [] }, trialsSection, { races: [], breaks: [], reads: [], clients });
 }
 
 /** Returns a function that gives only the output that has been added since its last call. */

@@ -2,14 +2,10 @@ import { canonicalJson } from '../../../../history/json/exact-json.js';
 import type { StoreChange, TrialRequest } from '../../../../history/trial-events.js';
 import { createStepExecutor, stepExecutorPortsOf } from '../../../../run/drivers/steps.js';
 import { listStepOperations } from '../../../../run/expectations.js';
-import {
-  listTrialRequests,
-  type OperationStep,
-  type Scenario,
-  type ScenarioStep,
-} from '../../../../scenario/scenario.js';
+import { type OperationStep, type Scenario, type ScenarioStep } from '../../../../scenario/scenario.js';
 import { groupByKey } from '../../../../support/collections.js';
 import { isAcknowledged, isUpdateRequest } from '../../compare/serial-runs.js';
+import { listTrialRequests, trialsOf } from '../../definition/trials.js';
 import { serviceWaitsOf } from '../../waits.js';
 import { previewComparison } from '../rounds/preview.js';
 import { createTrials, type PreparedTrials } from '../rounds/run-trials.js';
@@ -221,7 +217,9 @@ function* trace(shared: SharedState, scenario: Scenario, changesFrom = 0): Trial
   return { window, changed: listDifferingNames(before, after) };
 }
 
-function listOperations({ steps = [], trials }: Scenario): string[] {
+function listOperations(scenario: Scenario): string[] {
+  const { steps = [] } = scenario;
+  const trials = trialsOf(scenario);
   return [...steps.flatMap(listStepOperations), ...listTrialRequests(trials)].map(({ operation }) => operation);
 }
 
@@ -244,7 +242,7 @@ function* compare(shared: SharedState, scenario: Scenario): TrialTask<SharedOutc
   const { problem, neededFreshMembers } = yield* trials.perform();
 
   // `races` are the pairs of requests that race, and `breaks` are the single requests that get faults.
-  const { races, breaks, wait } = scenario.trials!;
+  const { races, breaks, wait } = trialsOf(scenario)!;
   const finalWait = { wait: wait ?? serviceWaitsOf(ports.context.isRealTime).shortest };
   for (const request of [...races.flat(), ...breaks])
     noteWitnessOrSuspect(shared, request, [...(scenario.steps ?? []), request, finalWait]);

@@ -4,12 +4,16 @@ import type { RunResult } from '../../../../run/result.js';
 import { runScenario } from '../../../../run/run.js';
 import type { RecordedSimulation, ScenarioRunOptions } from '../../../../run/run-options.js';
 import type { Scenario } from '../../../../scenario/scenario.js';
+import { withPlan } from '../../../../scenario/section.js';
 import { listFixedLoopbackPorts } from '../../../clusters/members/cluster-layout.js';
+import { membersOf } from '../../../clusters/members/section.js';
+import { trialsOf, trialsSection } from '../../definition/trials.js';
 import { canShareMembers, type SessionPool } from './session-pool.js';
 
 /** Runs a scenario on members that other scenarios use too. */
 
-export function canOverlap({ members }: Scenario): boolean {
+export function canOverlap(scenario: Scenario): boolean {
+  const members = membersOf(scenario);
   return members?.parallel === true && listFixedLoopbackPorts(members).length === 0;
 }
 
@@ -59,7 +63,10 @@ export async function confirmBesideWatch(
   let result: RunResult | undefined;
   let isSteady: boolean;
   try {
-    result = await runScenario({ ...scenario, trials: { ...scenario.trials!, isWatchedElsewhere: true } }, options);
+    result = await runScenario(
+      withPlan(scenario, trialsSection, { ...trialsOf(scenario)!, isWatchedElsewhere: true }),
+      options,
+    );
   } finally {
     if (result?.verdict.verdict !== 'fail') unneeded.abort();
     isSteady = await watching;

@@ -1,6 +1,9 @@
-import { faultModelOf, listSparedMembers } from '../../../../scenario/conditions.js';
-import type { Scenario, ScenarioTrials } from '../../../../scenario/scenario.js';
+import { faultModelOf } from '../../../../scenario/conditions.js';
+import type { Scenario } from '../../../../scenario/scenario.js';
 import { groupByKey } from '../../../../support/collections.js';
+import { listSparedMembers } from '../../../clusters/members/section.js';
+import type { ScenarioTrials } from '../../definition/trials.js';
+import { trialsOf } from '../../definition/trials.js';
 import { isAdapterRequest } from '../../model/conflicts.js';
 import { createStepMatcher } from '../../model/step-address.js';
 import type { StepFault } from '../../model/step-faults.js';
@@ -60,7 +63,7 @@ export function planFaults(
     const hasLateWork = steps.some(({ outlastsReply }) => outlastsReply);
     tests.push(...(hasLateWork ? [...afterReply, ...planCrashes(false)] : [...planCrashes(false), ...afterReply]));
   }
-  const mayOmit = scenario.trials!.maxSteps === undefined && !hasUnseenWrite;
+  const mayOmit = trialsOf(scenario)!.maxSteps === undefined && !hasUnseenWrite;
   const redundant = mayOmit ? [...listRedundantReads(studied, steps), ...listRedundantLosses(studied)] : [];
   const planLostReply = (step: WireStep) =>
     withFlags(planAt('lose-reply', step), { isRedundant: redundant.includes(step) });

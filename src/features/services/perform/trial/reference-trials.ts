@@ -1,7 +1,8 @@
 import { ADAPTER_NAME } from '../../../../history/event.js';
 import type { TrafficExchange } from '../../../../history/exchange.js';
 import type { TrialRequest } from '../../../../history/trial-events.js';
-import { listTrialRequests, type OperationStep } from '../../../../scenario/scenario.js';
+import { type OperationStep } from '../../../../scenario/scenario.js';
+import { listTrialRequests, trialsOf } from '../../definition/trials.js';
 import { outlineExchange } from '../../model/caused-exchanges.js';
 import { createGroupLookup, hasWritten } from '../../model/wire-steps.js';
 import { createSameDataTest, findLostClaim, hasGivenUp, mayDecline } from '../../plan/background-work.js';
@@ -48,7 +49,7 @@ export function* runSerially(
   const wasServed = firstAnswer.countUnserved() === unservedBefore || scenario.given !== undefined;
   if (wasServed || crossTrial.warmUpTime !== undefined) return trial;
   // In an idle run, it was a request of the preparation that came too early.
-  yield* sendUntilServed(runner, order[0] ?? listTrialRequests(scenario.trials)[0]);
+  yield* sendUntilServed(runner, order[0] ?? listTrialRequests(trialsOf(scenario))[0]);
   crossTrial.warmUpTime = ports.context.now() - (crossTrial.freshStartTime ?? trial.trace.start);
   return yield* attempt();
 }

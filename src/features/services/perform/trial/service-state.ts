@@ -3,7 +3,8 @@ import type { StoreChange, StoredRow } from '../../../../history/trial-events.js
 import type { OperationRequest } from '../../../../run/clients/session.js';
 import { describeGivenFailure } from '../../../../run/drivers/given.js';
 import { createScenarioDriver } from '../../../../run/drivers/scenario-driver.js';
-import { listTrialRequests, type OperationStep } from '../../../../scenario/scenario.js';
+import { type OperationStep } from '../../../../scenario/scenario.js';
+import { listTrialRequests, trialsOf } from '../../definition/trials.js';
 import { type CrossTrialState, idOffsetOf, type SavedState } from './cross-trial-state.js';
 import { listReplacements, type ReplyTables, sendFinalReads, sendReadsAfter } from './state-reads.js';
 import { listStubCalls } from './stub-calls.js';
@@ -83,7 +84,7 @@ export function createServiceState(
     // At the first reset, the members are already in the prepared state, so they need no restart.
     const isJustPrepared = requests === undefined && crossTrial.saved === undefined;
     if (!isJustPrepared) yield* prepareFreshMembers(ports, crossTrial);
-    const hasReadsAfter = (scenario.trials!.readsAfter ?? []).length > 0;
+    const hasReadsAfter = (trialsOf(scenario)!.readsAfter ?? []).length > 0;
     yield* save(usesFreshMembers && !hasReadsAfter);
   }
 
@@ -158,7 +159,7 @@ function fillStep(ports: TrialPorts, step: OperationStep): OperationRequest {
 }
 
 function fillTrialRequests(ports: TrialPorts): Map<OperationStep, OperationRequest> {
-  const steps = listTrialRequests(ports.run.scenario.trials).filter(({ follows }) => !follows);
+  const steps = listTrialRequests(trialsOf(ports.run.scenario)).filter(({ follows }) => !follows);
   return new Map(steps.map((step) => [step, fillStep(ports, step)]));
 }
 

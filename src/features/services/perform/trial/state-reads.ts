@@ -1,10 +1,11 @@
 import { userOfArguments } from '../../../../history/event.js';
 import type { StoreChange, StoredRow, TrialRequest } from '../../../../history/trial-events.js';
 import type { OperationCompletion, OperationRequest } from '../../../../run/clients/session.js';
-import { listTrialRequests, type OperationStep } from '../../../../scenario/scenario.js';
+import { type OperationStep } from '../../../../scenario/scenario.js';
 import { isPlainMap } from '../../../../scenario/system-file/source.js';
 import { getOrCreate } from '../../../../support/collections.js';
 import { describeTrialReply } from '../../compare/trial-results.js';
+import { listTrialRequests, trialsOf } from '../../definition/trials.js';
 import { awaitCallback, type TrialTask } from './task.js';
 import { TrialError, type TrialPorts, toTrialRequest } from './trial-ports.js';
 
@@ -51,7 +52,7 @@ export function* sendReadsAfter(
   requestOf: (step: OperationStep) => OperationRequest,
 ): TrialTask<ReplyTables> {
   const tables: ReplyTables = new Map();
-  for (const step of ports.run.scenario.trials!.readsAfter ?? []) {
+  for (const step of trialsOf(ports.run.scenario)!.readsAfter ?? []) {
     const { reply } = yield* sendRead(ports, requestOf(step));
     addAsRows(tables, nameTable(`reply of ${step.operation}`, step.arguments), reply);
   }
@@ -66,7 +67,7 @@ function nameTable(name: string, args: Record<string, unknown>): string {
 
 /** Sends a read through the client of the trials' first request. It gets the ID 0, which no request of a trial has. */
 function* sendRead({ run, context }: TrialPorts, request: OperationRequest): TrialTask<TrialRequest> {
-  const [{ client }] = listTrialRequests(run.scenario.trials);
+  const [{ client }] = listTrialRequests(trialsOf(run.scenario));
   const completion = yield* awaitCallback<OperationCompletion | undefined>((then) =>
     context.clients.get(client)!.perform(request, then),
   );

@@ -3,6 +3,7 @@ import type { TrafficExchange } from '../../../../history/exchange.js';
 import type { StoreChange } from '../../../../history/trial-events.js';
 import type { Scenario } from '../../../../scenario/scenario.js';
 import { addIfAbsent, groupByKey } from '../../../../support/collections.js';
+import { membersOf } from '../../../clusters/members/section.js';
 import { createGroupLookup } from '../../model/wire-steps.js';
 
 /**
@@ -38,7 +39,7 @@ export function listStubCalls(
   const groupOf = createGroupLookup(scenario);
   const callers = new Set(connections.map(([from]) => groupOf(from)));
   const isStub = (group: string | undefined) =>
-    group !== undefined && scenario.members!.members.groups![group].state === undefined && !callers.has(group);
+    group !== undefined && membersOf(scenario)!.members.groups![group].state === undefined && !callers.has(group);
   const seen = new Set<string>();
   const calls = sent.flatMap(({ protocol, role, from, to, arrival, outcome, request, reply, message }) => {
     const isAccepted = arrival !== undefined && outcome !== 'error';

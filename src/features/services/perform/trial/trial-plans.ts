@@ -1,5 +1,6 @@
 import type { TrafficExchange } from '../../../../history/exchange.js';
 import type { OperationStep, Scenario } from '../../../../scenario/scenario.js';
+import { trialsOf } from '../../definition/trials.js';
 import { estimateLagMs } from '../../model/lag.js';
 import { createStepMatcher, type GroupLookup, type StepMatcher } from '../../model/step-address.js';
 import { canTear } from '../../model/tearing.js';
@@ -179,7 +180,7 @@ export function planRace(a: StudiedRequest, b: StudiedRequest, scenario: Scenari
   const further = holds.length === 0 ? [{ requests }, ...delayed] : slow.latencyMs > 2 * fast.latencyMs ? delayed : [];
   const minor = [{ requests: requests.toReversed() }, ...further].map((plan) => ({ ...plan, isMinor: true }));
   // A scenario with `readsAfter` (reads that follow each trial) needs fresh members for each trial. That is slow, so it gets one plan.
-  const plans: TrialPlan[] = [{ requests }, ...(scenario.trials!.readsAfter ? [] : minor)];
+  const plans: TrialPlan[] = [{ requests }, ...(trialsOf(scenario)!.readsAfter ? [] : minor)];
   return [{ name: AT_ONCE, plans }, ...holds];
 }
 
@@ -224,7 +225,7 @@ function planHoldsOf(
     const isTooLong = hold.kind === 'delay' && hold.step.afterReplyMs < 0 && hold.limitMs > limitMs;
     if (!isTooLong) return full;
     const shortened = toTest({ ...hold, limitMs }, place, { atReply });
-    const isRedundant = scenario.trials!.maxSteps === undefined && !meetsLateWork(held, hold.step, other, limitMs);
+    const isRedundant = trialsOf(scenario)!.maxSteps === undefined && !meetsLateWork(held, hold.step, other, limitMs);
     if (other.steps.some(({ lagMs }) => lagMs > limitMs))
       shortened.plans.push({ ...full.plans[0], outlastsClients: true, isRedundant });
     return shortened;
@@ -240,7 +241,7 @@ function planHoldsOf(
     omit(
       `races of ${held.request.operation} with background work of ${other.request.operation} that outlasts a hold in real time`,
     );
-  const { maxSteps, readsAfter } = scenario.trials!;
+  const { maxSteps, readsAfter } = trialsOf(scenario)!;
   // The reads after the last write make up the reply, and the other request may tear it between any two of them.
   const lastWrite = held.steps.findLastIndex(({ accesses }) => accesses.some(mayWrite));
   const interrupting = holds.flatMap(({ step, isFirstConflict }) => (isFirstConflict ? [] : step));
@@ -282,7 +283,8 @@ export function isStillPlanned(name: string, { stepName }: TrialPlan, tests: rea
 }
 
 /** Chooses the steps to test within the scenario's `maxSteps`, and passes what is left out to `omit`. */
-export function limitSteps(steps: readonly WireStep[], { trials }: Scenario, omit: (text: string) => void): WireStep[] {
+export function limitSteps(steps: readonly WireStep[], scenario: Scenario, omit: (text: string) => void): WireStep[] {
+  const trials = trialsOf(scenario);
   const { chosen, omissions } = chooseSteps(steps, trials!.maxSteps);
   // An omission is a phrase, so each sentence loses its full stop.
   for (const sentence of omissions) omit(sentence.slice(0, -1));

@@ -7,6 +7,7 @@ import { runGiven } from '../../../../run/drivers/given.js';
 import type { RunContext } from '../../../../run/runner/run-context.js';
 import type { GroupChange, StateCall } from '../../../clusters/adapter/api/adapter-protocol.js';
 import { memberTimeoutOf } from '../../../clusters/adapter/api/members.js';
+import { membersOf } from '../../../clusters/members/section.js';
 import { awaitCallback, type TrialTask } from './task.js';
 import { undoPreparation } from './unserved-requests.js';
 
@@ -36,7 +37,7 @@ export function* callStateHook(
   call: StateCall,
   Failure = TrialError,
 ): TrialTask<unknown> {
-  const timeout = memberTimeoutOf(run.scenario.members!.members);
+  const timeout = memberTimeoutOf(membersOf(run.scenario)!.members);
   const { value, error } = yield* awaitCallback<{ value?: unknown; error?: string }>((then) =>
     members.callAdapter(call, timeout, then),
   );

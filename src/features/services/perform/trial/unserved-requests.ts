@@ -1,8 +1,10 @@
 import type { StoreChange } from '../../../../history/trial-events.js';
 import type { MemberRunPorts } from '../../../../run/drivers/driver.js';
 import type { StateCall } from '../../../clusters/adapter/api/adapter-protocol.js';
-import { hasSavedStore, memberTimeoutOf } from '../../../clusters/adapter/api/members.js';
+import { memberTimeoutOf } from '../../../clusters/adapter/api/members.js';
+import { hasSavedStore, membersOf } from '../../../clusters/members/section.js';
 import { pauseBeforeRepeat } from '../../../clusters/supervision/first-answer.js';
+import { trialsOf } from '../../definition/trials.js';
 import { sleep, type TrialTask } from './task.js';
 
 /**
@@ -37,7 +39,7 @@ export function* repeatUntilServed<Result>(
     const before = members.firstAnswer.countUnserved();
     const result = yield* attempt(count > 0);
     if (members.firstAnswer.countUnserved() === before) return result;
-    deadline ??= context.now() + memberTimeoutOf(run.scenario.members!.members);
+    deadline ??= context.now() + memberTimeoutOf(membersOf(run.scenario)!.members);
     if (context.now() >= deadline || members.hasExit()) {
       members.firstAnswer.giveUp();
       return result;
@@ -67,12 +69,12 @@ export function undoPreparation(ports: MemberRunPorts, then: (wasChanged: boolea
 
 /** Whether this run uses mark 0: it has trials, and a store that can be saved. */
 function canRestore({ run: { scenario } }: MemberRunPorts): boolean {
-  return scenario.trials !== undefined && hasSavedStore(scenario);
+  return trialsOf(scenario) !== undefined && hasSavedStore(scenario);
 }
 
 /** Asks the adapter to mark, read or rewind the stores. `then` is not called if the run has begun to stop meanwhile. */
 function callStores({ run, members }: MemberRunPorts, call: StateCall, then: (value: unknown) => void): void {
-  members.callAdapter(call, memberTimeoutOf(run.scenario.members!.members), ({ value }) => {
+  members.callAdapter(call, memberTimeoutOf(membersOf(run.scenario)!.members), ({ value }) => {
     if (run.phase() === 'working') then(value);
   });
 }

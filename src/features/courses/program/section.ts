@@ -1,8 +1,12 @@
-import type { System } from '../../../banks/system/system.js';
+import { type GivenList } from '../../../banks/system/system.js';
 import type { ScenarioDocument } from '../../../scenario/document.js';
 import { resolvePositiveDuration } from '../../../scenario/resolve/durations.js';
-import type { PlannedNode, Scenario } from '../../../scenario/scenario.js';
+import { listGivenRequests } from '../../../scenario/resolve/references.js';
+import type { Scenario } from '../../../scenario/scenario.js';
+import { planOf, type Section, type SectionContext } from '../../../scenario/section.js';
 import type { InputSettings } from '../course/assignment.js';
+import { PROGRAM_SCHEMA } from './schema.js';
+import { type WholeProgram } from './whole-program.js';
 
 const DEFAULT_TIMEOUT = 120e9;
 /** The harness has no clients and sees no messages in such a run, and the reader of the output chooses the checks. */
@@ -16,14 +20,36 @@ interface ProgramSection extends Pick<InputSettings, 'sets'> {
   timeout?: unknown;
 }
 
-/** Resolves `program`. The scenario's `config` then describes the bank of the input, as `--config` does. */
-export function resolveProgram(
-  document: ScenarioDocument,
-  system: System | undefined,
-  nodes: readonly PlannedNode[],
-): Scenario['program'] {
+/** The command of the only node is a whole program. */
+export interface ProgramPlan extends Omit<WholeProgram, 'command'> {
+  settings: InputSettings;
+  patterns?: string | undefined;
+  timeout: number;
+  /** Whether the user has set `timeout`, which makes it a requirement. */
+  isTimeoutStated: boolean;
+  /** Whether each seed of a search generates the input. */
+  isGenerated?: true;
+}
+
+export const programSection: Section<ProgramPlan> = {
+  name: 'program',
+  schema: PROGRAM_SCHEMA,
+  after: 'targets',
+  replacesWorkload: true,
+  // The scenario's `config` describes the bank of the input, as `--config` does, and not the one node.
+  fixed: { config: {}, simulator: 'native' },
+  resolve: resolveProgram,
+  testbed: 'program',
+};
+
+export const programOf = (scenario: Pick<Scenario, 'plans'>) => planOf(scenario, programSection);
+
+function resolveProgram(document: ScenarioDocument, { system, nodes }: SectionContext): ProgramPlan | undefined {
+  const { given = [] } = document.value;
+  if (document.isValid(['given']) && listGivenRequests(given as GivenList, system?.operations).length > 0)
+    document.report({ path: ['given'], key: true, message: 'a whole program gets no requests' });
   const { program, config } = document.value;
-  if (program === undefined || !document.isValid(['program'])) return undefined;
+  if (!document.isValid(['program'])) return undefined;
   const reject = (key: string, message: string, expected: string) =>
     document.report({ path: [key], key: true, message, expected });
   for (const key of EXCLUDED_KEYS.filter((one) => one in document.value))

@@ -4,29 +4,57 @@ import { parseDuration } from '../../../hosts/node-api/duration.js';
 import type { ScenarioDocument } from '../../../scenario/document.js';
 import { resolvePositiveDuration } from '../../../scenario/resolve/durations.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import { planOf, type Section } from '../../../scenario/section.js';
 import { parseHostAndPort } from '../../../support/host-and-port.js';
-import { createEmptyOutsidePlan, type OutsideCommand, type OutsidePlan } from '../faults/outside-plan.js';
+import { clusterOf } from '../adapter/api/members.js';
+import {
+  createEmptyOutsidePlan,
+  type OutsideCommand,
+  type OutsidePlan,
+  outsideTargetsOf,
+} from '../faults/outside-plan.js';
+import { OUTSIDE_SCHEMA } from './schema.js';
 
-/** Merges the scenario's `outside` into the system's, entry by entry, and plans the system's members. */
-export function resolveOutsideAndMembers(
-  document: ScenarioDocument,
-  system: Pick<System, 'outside' | 'file' | 'cluster' | 'spec'> | undefined,
-  nodes: string[],
-): Pick<Scenario, 'outside' | 'members'> {
-  const own = document.isValid(['outside']) ? (document.value.outside as OutsideSection | undefined) : undefined;
-  if (own !== undefined) checkSection(document, own);
+export const outsideSection: Section<OutsidePlan> = {
+  name: 'outside',
+  schema: OUTSIDE_SCHEMA,
+  after: 'network',
+  isImplied: (_document, system) => system?.outside !== undefined,
+  hasCommands: true,
+  declare(document, system) {
+    const outside = outsideTargetsOf(planOutside(document, system));
+    const own = readOwnSection(document);
+    if (own !== undefined) checkSection(document, own);
+    return { outside };
+  },
+  resolve: (document, { system }) => planOutside(document, system),
+  testbed: 'members',
+};
+
+export const outsideOf = (scenario: Pick<Scenario, 'plans'>) => planOf(scenario, outsideSection);
+
+function readOwnSection(document: ScenarioDocument): OutsideSection | undefined {
+  return document.isValid(['outside']) ? (document.value.outside as OutsideSection | undefined) : undefined;
+}
+
+function planOutside(document: ScenarioDocument, system: System | undefined): OutsidePlan | undefined {
+  const plan = mergeOutside(document, system);
+  // The history of a run with members always has the section, even if it is empty.
+  const isPresent =
+    system?.spec.members === undefined ? (readOwnSection(document) ?? system?.outside) !== undefined : !isEmpty(plan);
+  return isPresent ? plan : undefined;
+}
+
+/** Merges the scenario's `outside` into the system's, entry by entry. */
+export function mergeOutside(document: ScenarioDocument, system: System | undefined): OutsidePlan {
+  const own = readOwnSection(document);
   const plan = createEmptyOutsidePlan();
   // Each run has its own members, but may share what a setup command creates.
-  if (system?.cluster !== undefined) plan.parallel = (own?.setup ?? system.outside?.setup) === undefined;
+  if (system && clusterOf(system)) plan.parallel = (own?.setup ?? system.outside?.setup) === undefined;
   if (system?.outside !== undefined)
     addSection(plan, system.outside, system.outside.folder ?? dirname(system.file ?? document.file));
   if (own !== undefined) addSection(plan, own, dirname(document.file));
-  // The history of a run with members always has the section, even if it is empty.
-  const hasOutside = system?.spec.members === undefined ? (own ?? system?.outside) !== undefined : !isEmpty(plan);
-  return {
-    ...(hasOutside && { outside: plan }),
-    ...(system?.cluster && { members: { ...system.cluster, nodes, parallel: plan.parallel } }),
-  };
+  return plan;
 }
 
 function isEmpty({ setup, teardown, environment, proxies, faults }: OutsidePlan): boolean {

@@ -1,19 +1,56 @@
-import type { System } from '../../../banks/system/system.js';
 import { traitsOf } from '../../../history/traits.js';
 import type { ScenarioDocument } from '../../../scenario/document.js';
 import { resolveDuration } from '../../../scenario/resolve/durations.js';
 import { isFaultStep } from '../../../scenario/resolve/faults.js';
-import type { OperationStep, ScenarioTrials } from '../../../scenario/scenario.js';
+import type { OperationStep, Scenario } from '../../../scenario/scenario.js';
+import { planOf, type Section, type SectionContext } from '../../../scenario/section.js';
 import type { FieldPath } from '../../../scenario/validate/field-error.js';
+import { trialsSchema } from './trials-schema.js';
 
 type RawMap = Record<string, unknown>;
 type RawTrials = { races?: RawMap[][]; breaks?: RawMap[]; reads?: RawMap[]; readsAfter?: RawMap[]; wait?: string };
 
-export function resolveTrials(
-  document: ScenarioDocument,
-  system: Pick<System, 'spec'> | undefined,
-  resolveRequest: (step: RawMap, path: FieldPath, previous?: OperationStep) => OperationStep,
-): ScenarioTrials {
+/** The requests that the checker `compare` examines. See the schema for each key. */
+export interface ScenarioTrials {
+  races: OperationStep[][];
+  breaks: OperationStep[];
+  reads: OperationStep[];
+  readsAfter?: OperationStep[];
+  wait?: number;
+  crashes?: 'none' | 'one';
+  keeps?: string[];
+  /** Whether a finding ends the crashes and the less promising races of its requests. */
+  brief?: boolean;
+  first?: string;
+  fresh?: boolean;
+  /** For a run that gets its requests later. No file has this key. */
+  clients?: string[];
+  /** Set if other members watch the serial runs for late changes meanwhile. No file has this key either. */
+  isWatchedElsewhere?: boolean;
+  maxSteps?: number;
+}
+
+export function listTrialRequests(trials: ScenarioTrials | undefined): OperationStep[] {
+  return trials ? [...trials.races.flat(), ...trials.breaks, ...trials.reads, ...(trials.readsAfter ?? [])] : [];
+}
+
+export const trialsSection: Section<ScenarioTrials> = {
+  name: 'trials',
+  schema: trialsSchema(undefined),
+  schemaFor: (system) => (traitsOf(system.spec).repliesOnConnections ? trialsSchema(system) : undefined),
+  after: 'requirements',
+  replacesWorkload: true,
+  // Any other check would see acknowledged requests undone.
+  fixed: { checks: ['compare', 'protocol'].map((name) => ({ name, options: {}, named: false })) },
+  // The steps prepare the state that each trial starts from.
+  defaults: { steps: [] },
+  resolve: (document, known) => (document.isValid(['trials']) ? resolveTrials(document, known) : undefined),
+};
+
+export const trialsOf = (scenario: Pick<Scenario, 'plans'>) => planOf(scenario, trialsSection);
+
+/** Each trial is rolled back, so a request can refer to no other trial's result, but only to the request that it follows. */
+function resolveTrials(document: ScenarioDocument, { system, resolveRequest }: SectionContext): ScenarioTrials {
   const { value } = document;
   const { races = [], breaks = [], reads = [], readsAfter, wait, ...settings } = value.trials as RawTrials;
   const reject = (path: FieldPath, message: string, expected: string) => document.report({ path, message, expected });
