@@ -1,8 +1,12 @@
 import type { Checker } from '../checkers/core/checker.js';
 import { CHECKERS } from '../checkers/registry.js';
+import { SCENARIO_BUILDERS, type ScenarioBuilder } from './app/run/scenario-builder.js';
+import { MODEL_ADAPTERS, type ModelAdapter } from './app/user-model.js';
 import { SYSTEMS } from './banks/registry.js';
 import { COMMAND_EXTENSIONS, type CommandExtension } from './cli/command-extension.js';
 import { COMMANDS, type CommandRow } from './cli/command-table.js';
+import { NODE_EXAMPLES, type NodeExamples } from './cli/starters/node-examples.js';
+import { LOG_FORMATS, type LogFormat } from './history/logs/read-log.js';
 import type { Fault } from './run/faults/fault.js';
 import { FAULTS } from './run/faults/registry.js';
 import { TESTBEDS, type Testbed } from './run/testbed.js';
@@ -19,6 +23,10 @@ export interface Feature {
   commands?: readonly CommandRow[];
   commandExtensions?: readonly CommandExtension[];
   systems?: readonly (typeof SYSTEMS)[string][];
+  formats?: readonly LogFormat[];
+  modelAdapters?: readonly ModelAdapter[];
+  nodeExamples?: readonly NodeExamples[];
+  scenarioBuilders?: readonly ScenarioBuilder[];
   checkers?: readonly Checker[];
   faults?: readonly Fault[];
   testbeds?: readonly Testbed[];
@@ -31,6 +39,10 @@ const CATALOG: { [Table in TableName]: Readonly<Record<string, NonNullable<Featu
   commands: COMMANDS,
   commandExtensions: COMMAND_EXTENSIONS,
   systems: SYSTEMS,
+  formats: LOG_FORMATS,
+  modelAdapters: MODEL_ADAPTERS,
+  nodeExamples: NODE_EXAMPLES,
+  scenarioBuilders: SCENARIO_BUILDERS,
   checkers: CHECKERS,
   faults: FAULTS,
   testbeds: TESTBEDS,

@@ -1,22 +1,14 @@
-import { parseFindingId } from '../../checkers/core/finding-id.js';
 import type { AppContext } from '../app/context.js';
 import { createSilentContext } from '../app/context.js';
-import { EXIT, outcomeOfExitCode } from '../app/exit-code.js';
 import { describeInstalledExamples } from '../app/installed-examples.js';
 import { OPTION_NAMES, type OptionName, PROGRAM_OPTIONS, VERDICT_OPTIONS } from '../app/options/option-table.js';
 import { parseOptions, type RunRequest } from '../app/options/run-request.js';
 import { resolveScenarioFiles } from '../app/scenario-files.js';
 import { UsageError } from '../app/usage-error.js';
 import type { System } from '../banks/system/system.js';
-import type { Exploration } from '../features/search/explore/exploration.js';
-import type { SearchSummary } from '../features/search/search-result.js';
-import { formatExploreWarnings } from '../features/search/session/explore-report.js';
-import type { ShrunkFile } from '../features/search/shrink/scenario-file.js';
 import { discardPooledProcesses } from '../features/simulators/lockstep/pool.js';
 import type { History } from '../history/history.js';
-import { escapeTerminal } from '../report/escape.js';
 import type { Report } from '../report/report.js';
-import { PLAIN_LAYOUT, type TextLayout } from '../report/terminal/layout.js';
 import { openScenario, SCENARIO_CONTEXT } from '../run/open-scenario.js';
 import { isBuiltInSystem, openSystemFile } from '../run/open-system.js';
 import { parseScenario } from '../scenario/parse.js';
@@ -119,37 +111,6 @@ export function createRunResult(report: Report, history: History | undefined, { 
   if (history === undefined) throw new UsageError(`${name} could not be run: ${report.broken}`);
   if (report.history !== undefined) rememberSourceFile(history, report.history);
   return createApiResult(report, history, isBuiltInSystem(definition) ? undefined : definition);
-}
-
-/** Summarizes a search from its exit code. */
-export function summarizeSearch(
-  code: number,
-  files: readonly ShrunkFile[],
-  formatReport: (layout: TextLayout) => string,
-  exploration: Exploration | undefined,
-): SearchSummary {
-  return {
-    notes: exploration === undefined ? [] : formatExploreWarnings(exploration).map((note) => escapeTerminal(note)),
-    asExpected: code === EXIT.asExpected,
-    outcome: outcomeOfExitCode(code),
-    shrunk: files.flatMap((file) => {
-      if ('problem' in file) return [];
-      const { operations, faults, summary, timedOut } = file.shrunk;
-      return [
-        {
-          ...parseFindingId(file.rule),
-          path: file.path,
-          ...(file.kept && { kept: file.kept }),
-          operations,
-          faults,
-          summary,
-          timedOut,
-        },
-      ];
-    }),
-    notShrunk: files.filter((file) => 'problem' in file).map((file) => ({ ...file, ...parseFindingId(file.rule) })),
-    explain: (options) => formatReport({ ...PLAIN_LAYOUT, isVerbose: options?.verbose }),
-  };
 }
 
 /** Whether another process can load a system. One that was passed as an object has no file. */

@@ -14,9 +14,9 @@ import { VERDICT_OPTIONS } from '../app/options/option-table.js';
 import type { Requirements } from '../app/options/run-request.js';
 import { parseOptions } from '../app/options/run-request.js';
 import { UsageError, unknownValueError } from '../app/usage-error.js';
+import type { CustomModel } from '../app/user-model.js';
+import { checkerOfModel } from '../app/user-model.js';
 import type { System } from '../banks/system/system.js';
-import { adaptCustomModel } from '../features/logs/models/custom-model.js';
-import type { CustomModel } from '../features/logs/models/guard-model.js';
 import type { History } from '../history/history.js';
 import { describeArgument, optionTypesOf, toOptionFlags, validateOptions } from './arguments.js';
 import {
@@ -141,7 +141,7 @@ function toCheckSelection(options: CheckOptions): CheckSelection & Requirements 
     ...(system !== undefined && { system }),
     ...(checkers !== undefined && { checkers: resolveCheckerOption(checkers, system) }),
     ...(level !== undefined && { level }),
-    ...(isCustom ? { customModel: adaptCustomModel(model, 'the model') } : model !== undefined && { model }),
+    ...(isCustom ? { customModel: checkerOfModel(model, 'the model') } : model !== undefined && { model }),
     ...parseOptions(toOptionFlags(options, VERDICT_OPTIONS), VERDICT_OPTIONS),
   };
 }

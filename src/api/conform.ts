@@ -4,13 +4,14 @@ import type { ConformanceRun } from '../conform/report/conformance-run.js';
 import type { ConformanceSummary } from '../conform/report/summary.js';
 import { testConformance } from '../conform/test-conformance.js';
 import { type ExploreResult, toExploreResult } from '../features/search/api.js';
-import type { SearchSummary } from '../features/search/search-result.js';
+import { summarizeSearch } from '../features/search/search-result.js';
 import { formatShrunkFile } from '../features/search/session/shrink-report.js';
 import { deriveReportOutcome } from '../report/outcome.js';
 import { reportTitle } from '../report/report.js';
 import type { TextLayout } from '../report/terminal/layout.js';
-import { ensureSystemName, ensureTimersAdvance, performCall, summarizeSearch } from './call.js';
+import { ensureSystemName, ensureTimersAdvance, performCall } from './call.js';
 import type { ConformOptions } from './option-types.js';
+import type { SearchSummary } from './search-summary.js';
 
 /** The result of `conform`. */
 export interface ConformResult extends SearchSummary {

@@ -3,6 +3,7 @@ export type { Findings, Rule } from '../../checkers/core/checker.js';
 export type { CustomChecker as Checker } from '../../checkers/core/custom-checker.js';
 export type { RuleOperation, Rules } from '../../checkers/core/rules/types.js';
 export type { Verdict, Violation } from '../../checkers/core/verdict.js';
+export type { CustomModel as Model, ModelInput } from '../app/user-model.js';
 export { bank } from '../banks/bank/system.js';
 export { branchBank } from '../banks/branch-bank/system.js';
 export { mutexLedger } from '../banks/mutex-ledger/system.js';
@@ -14,21 +15,7 @@ export { defineSystem, type SystemDefinition } from '../banks/system/define-syst
 export type { ReshardOptions } from '../banks/system/resharding.js';
 export { ConfigError, type Mutant, type System } from '../banks/system/system.js';
 export type { ConformanceSummary } from '../conform/report/summary.js';
-export { type BenchResult, bench } from '../features/bench/api.js';
-export type { BenchmarkFigures } from '../features/bench/report/figures.js';
-export { planReshardingChecked as planResharding } from '../features/bench/reshard/api.js';
-export type {
-  Adapter,
-  AdapterCluster as Cluster,
-  AdapterMember as Member,
-  AdapterRequest,
-  AdapterRoute,
-  MemberConsole,
-} from '../features/clusters/adapter/adapter.js';
-export type { CustomModel as Model, ModelInput } from '../features/logs/models/guard-model.js';
-export { type ExploredViolation, type ExploreResult, exploreSeeds as explore } from '../features/search/api.js';
-export type { ShrunkFailure } from '../features/search/search-result.js';
-export { whyNoSimulator } from '../features/simulators/native/availability.js';
+export * from '../features/exports.js';
 export type { SystemSpec } from '../history/header.js';
 export type { History } from '../history/history.js';
 export type { Body as MessageBody, Message } from '../hosts/node-api/message.js';
@@ -66,6 +53,7 @@ export type {
 } from './option-types.js';
 export type { Result } from './result.js';
 export { run } from './run.js';
+export type { ShrunkFailure } from './search-summary.js';
 export type { SystemOption } from './system-option.js';
 export { testChecker } from './test-checker.js';
 export { writeReport } from './write-report.js';

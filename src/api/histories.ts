@@ -1,10 +1,9 @@
 import { isJepsenBankLog } from '../app/check-selection.js';
 import { importOptionsOf, type LogSettings } from '../app/import-options.js';
 import { UsageError, unknownValueError } from '../app/usage-error.js';
-import { LOG_FORMATS, readLog } from '../features/logs/formats/formats.js';
-import { readJepsen } from '../features/logs/formats/jepsen/read.js';
 import type { History } from '../history/history.js';
 import { HistoryError } from '../history/io/errors.js';
+import { LOG_FORMATS, readLog } from '../history/logs/read-log.js';
 import { createLogSource } from '../history/logs/source.js';
 import { describeArgument, validateOptions } from './arguments.js';
 import { withTrimmedStack } from './trim-stack.js';
@@ -105,7 +104,7 @@ export function importOperations(operations: Iterable<Operation>, settings: LogS
   const lines = Array.from(operations, (operation, i) => JSON.stringify(operation, rejectNonJson(i + 1)) ?? 'null');
   try {
     const source = createLogSource(Buffer.from(lines.join('\n')), 'operations');
-    return readJepsen({ ...source, isOperationList: true }, true, importOptionsOf(settings));
+    return LOG_FORMATS.json.read({ ...source, isOperationList: true }, importOptionsOf(settings));
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
     const { line, problem, hint } = error;

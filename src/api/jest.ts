@@ -1,8 +1,8 @@
 import { createRequire } from 'node:module';
 import { UsageError } from '../app/usage-error.js';
-import type { SearchSummary } from '../features/search/search-result.js';
 import { check, type Log, type Property } from './exports.js';
 import type { Result } from './result.js';
+import type { SearchSummary } from './search-summary.js';
 import { withTrimmedStack } from './trim-stack.js';
 
 /**

@@ -1,9 +1,9 @@
 import { openWithSettings } from '../app/options/deployment-settings.js';
-import { WHOLE_PROGRAM_OPTIONS } from '../app/options/option-table.js';
+import type { OptionName } from '../app/options/option-table.js';
 import { planRuns } from '../app/run/plan-runs.js';
 import { rerunArguments, runAndReport } from '../app/run/run-one.js';
+import { SCENARIO_BUILDERS } from '../app/run/scenario-builder.js';
 import { UsageError } from '../app/usage-error.js';
-import { runWholeProgram, wantsWholeProgram } from '../features/courses/inputs/program-scenario.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { createRunResult, ensureTimersAdvance, isLoadableSystem, openScenarioArgument, performCall } from './call.js';
 import type { RunOptions } from './option-types.js';
@@ -21,15 +21,16 @@ import { resolveSystemOption } from './system-option.js';
  * expect(result.verdict).toBe('pass');
  */
 export async function run(scenario: string | object, options: RunOptions = {}): Promise<Result> {
-  const names = ['system', 'seed', 'mutant', 'sim', 'pcap', 'checkers', 'config', ...WHOLE_PROGRAM_OPTIONS] as const;
+  const builders = Object.values(SCENARIO_BUILDERS);
+  const added = builders.flatMap((builder) => builder.options) as (OptionName & keyof RunOptions)[];
+  const names = ['system', 'seed', 'mutant', 'sim', 'pcap', 'checkers', 'config', ...added] as const;
   return await performCall(
     { apiFunction: run, name: 'run', subject: scenario, options, names },
     async (request, context) => {
-      if (wantsWholeProgram(request, ['input', 'sets'])) {
-        if (request.mutant !== undefined)
-          throw new UsageError('mutant requires a scenario, so it cannot be combined with program.');
+      const builder = builders.find((one) => one.applies(request));
+      if (builder !== undefined) {
         if (request.sim !== true) await ensureTimersAdvance();
-        const { report, result } = await runWholeProgram(scenario, request, context);
+        const { report, result } = await builder.run(scenario, request, context);
         return createRunResult(report, result.log, result.scenario);
       }
       const replacement = options.system ? resolveSystemOption(options.system) : undefined;

@@ -6,9 +6,9 @@ import type { AnyRules } from '../../checkers/core/rules/types.js';
 import { runChecker } from '../../checkers/core/run-checker.js';
 import { UNKNOWN_REASONS, type Verdict } from '../../checkers/core/verdict.js';
 import { UsageError } from '../app/usage-error.js';
-import { readLog } from '../features/logs/formats/formats.js';
 import type { History } from '../history/history.js';
 import { historyFromEvents } from '../history/io/hand-written.js';
+import { readLog } from '../history/logs/read-log.js';
 import { describeArgument } from './arguments.js';
 import { withTrimmedStack } from './trim-stack.js';
 

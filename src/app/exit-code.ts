@@ -49,3 +49,13 @@ export function worstExitCode(codes: readonly number[]): number {
   const bySeverity = [interrupted, badInput, notAsExpected, broken, undecided];
   return bySeverity.find((code) => codes.includes(code)) ?? asExpected;
 }
+
+/** A failure outside Touchstone that ends a command. Its message is printed without a stack trace. */
+export class CommandError extends Error {
+  readonly exitCode: number;
+
+  constructor(message: string, exitCode: number) {
+    super(message);
+    this.exitCode = exitCode;
+  }
+}

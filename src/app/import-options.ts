@@ -1,7 +1,5 @@
-import { readStartToken } from '../features/logs/formats/start-value.js';
-import { LogFormatError } from '../history/logs/log-format-error.js';
 import { type ImportOptions, NIL_READS, type NilReads } from '../history/logs/options.js';
-import { createTokenTable } from '../history/transactions/tokens.js';
+import { LOG_FORMATS } from '../history/logs/read-log.js';
 import { findNamedModel } from './model-names.js';
 import { UsageError, unknownValueError } from './usage-error.js';
 
@@ -40,12 +38,7 @@ export function validateLogSettings({ preloaded, initial, nilReads }: LogSetting
     throw new UsageError(
       '--initial states the start value, so it cannot be combined with --preloaded or --no-preloaded.',
     );
-  try {
-    readStartToken(initial, createTokenTable());
-  } catch (error) {
-    if (!(error instanceof LogFormatError)) throw error;
-    throw new UsageError(`--initial must be one value, such as 0, nil or '"text"', but got "${initial}".`);
-  }
+  for (const format of Object.values(LOG_FORMATS)) format.validateOptions?.({ initial });
 }
 
 /** Converts the settings that concern start values and nil back to command-line arguments. */

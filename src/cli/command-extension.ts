@@ -6,6 +6,7 @@ export interface CommandExtension<Flags = never> {
   /** The command and the main flag, such as `run --input`. */
   name: string;
   command: string;
+  /** Uses `command.createOption`, so that the library, which also loads the row, need not load commander. */
   addFlags(command: Command): void;
   /** Whether one of its flags was given. The first extension that applies runs in place of the command. */
   applies(flags: Flags, args: readonly string[]): boolean;
@@ -30,4 +31,9 @@ export function setExtensibleAction<Flags>(
     const run = extensions.find((one) => one.applies(flags, args))?.run ?? usual;
     finish(await run(args, flags, console));
   });
+}
+
+/** The parser of a flag that may be given several times. */
+export function collectFlagValues(value: string, previous: string[] = []): string[] {
+  return [...previous, value];
 }

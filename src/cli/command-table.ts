@@ -8,6 +8,8 @@ export interface CommandRow {
   summary: string;
   /** Imports the command, so that a start loads only the code that it needs. */
   load(): Promise<AddCommand>;
+  /** Replacements for the usual exit codes, if the command stands in for another tool. */
+  exitCodes?: Readonly<Record<number, number>>;
 }
 
 const CORE_COMMANDS: readonly CommandRow[] = [
@@ -70,3 +72,8 @@ const CORE_COMMANDS: readonly CommandRow[] = [
 export const COMMANDS: Readonly<Record<string, CommandRow>> = Object.fromEntries(
   CORE_COMMANDS.map((row) => [row.name, row]),
 );
+
+/** Returns the code with which a command line exits. */
+export function translateExitCode([command = '']: readonly string[], code: number): number {
+  return COMMANDS[command]?.exitCodes?.[code] ?? code;
+}

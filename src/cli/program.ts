@@ -4,9 +4,9 @@ import { describeInstalledExamples } from '../app/installed-examples.js';
 import { withCommandCache } from '../support/command-cache.js';
 import { VERSION } from '../support/package-root.js';
 import { maskSecrets, redactUrls } from '../support/redact.js';
-import { COMMANDS, type CommandRow } from './command-table.js';
+import { COMMANDS, type CommandRow, translateExitCode } from './command-table.js';
 import type { CliConsole } from './console.js';
-import { handleCliError, translateExitCode } from './error-handler.js';
+import { handleCliError } from './error-handler.js';
 import { groupFlags } from './flags/flag-groups.js';
 import { guardOutputFlags } from './flags/output-flags.js';
 

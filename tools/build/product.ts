@@ -133,7 +133,15 @@ function createNodeLibraryFile(): BuiltFile {
 /** Returns the ES module that exports what an entry's CommonJS file does. */
 async function createModuleFile(entry: string): Promise<BuiltFile> {
   const entryPoints = [join(PACKAGE_ROOT, entry)];
-  const { metafile } = await build({ entryPoints, format: 'esm', metafile: true, write: false });
+  const { metafile } = await build({
+    entryPoints,
+    bundle: true,
+    packages: 'external',
+    platform: 'node',
+    format: 'esm',
+    metafile: true,
+    write: false,
+  });
   const names = Object.values(metafile.outputs)[0]!.exports.join(', ');
   const contents = `import library from './${basename(commonJsPath(entry))}';\nexport const { ${names} } = library;\n`;
   return { path: compiledEntry(entry), contents };

@@ -1,10 +1,10 @@
+import { examplesOf } from '../../src/cli/starters/node-examples.js';
 import '../../src/features/index.js';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { load } from 'js-yaml';
 import { globSync } from 'tinyglobby';
 import { SYSTEMS } from '../../src/banks/registry.js';
-import { describeExampleNode } from '../../src/cli/starters/node.js';
 import { openScenario } from '../../src/run/open-scenario.js';
 import { digestShippedScenario, SHIPPED_DIGESTS_FILE } from '../../src/run/scenario-author.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
@@ -18,7 +18,7 @@ export function listShippedScenarios(): BuiltFile[] {
     ignore: GENERATED_FILES,
   });
   const starters = Object.keys(SYSTEMS).map((system) =>
-    describeExampleNode(system, 'javascript', '.').formatScenario('node'),
+    examplesOf(system).describe(system, 'javascript', '.').formatScenario('node'),
   );
   const documents = [...files.map(readDocument), ...starters.map((text) => Object(load(text)))];
   const digests = documents.filter((document) => 'system' in document).map(digestShippedScenario);

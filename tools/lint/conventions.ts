@@ -175,7 +175,11 @@ export const BANS: readonly Ban[] = [
     words: /\b(const|let) \[\w+(, \w+)+\](: [^=]+)? = \[(?!\.\.\.|.*( as |\?\? \[\];)).*\];$/,
     instead: 'one declaration for each variable',
   },
-  { files: ALL_CODE, words: /\bexport\s*\*/, instead: 'a direct import from the defining file' },
+  {
+    files: { ...ALL_CODE, except: ['src/api/exports.ts'] },
+    words: /\bexport\s*\*/,
+    instead: 'a direct import from the defining file',
+  },
 ];
 
 /** The files that may import each package. Keeping a dependency in one place makes it easy to replace. */

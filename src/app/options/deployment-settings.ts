@@ -1,10 +1,10 @@
-import { parseCountFlag } from '../../features/bench/run/bench-flags.js';
 import { createScenarioDocument } from '../../scenario/document.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { ScenarioError, type ScenarioProblem } from '../../scenario/scenario-error.js';
 import { MAX_SCENARIO_NODES } from '../../scenario/schema/nodes.js';
 import { readYaml } from '../../scenario/yaml/tree.js';
 import { UsageError } from '../usage-error.js';
+import { parseCountFlag } from './numbers.js';
 import type { ParsedOptions } from './run-request.js';
 
 /** The options that describe a cluster, for commands that have no scenario file. */

@@ -73,3 +73,18 @@ export function parseEventRange(flag: string, text: string): [first: number, las
 
 /** How many events a single index selects on each side. */
 const CONTEXT_EVENTS = 10;
+
+export const DECIMAL = /^\d{1,15}(\.\d+)?$/;
+
+/** Adds `unit` to a bare number, and returns the duration in scenario syntax and in ns. Throws UsageError. */
+export function parseDurationFlag(flag: string, given: string, unit: 's' | 'ms'): { text: string; ns: number } {
+  const ns = parseDuration(given, unit);
+  if (ns !== undefined) return { text: DECIMAL.test(given) ? `${given}${unit}` : given, ns };
+  throw new UsageError((nameOf) => `${nameOf(flag)} must be a duration such as 250ms, 30s or 2m, but got "${given}".`);
+}
+
+/** Parses an integer from 1 to `max`. Throws UsageError. */
+export function parseCountFlag(flag: string, text: string, max: number): number {
+  if (/^\d+$/.test(text) && Number(text) >= 1 && Number(text) <= max) return Number(text);
+  throw new UsageError((nameOf) => `${nameOf(flag)} must be an integer from 1 to ${max}, but got "${text}".`);
+}

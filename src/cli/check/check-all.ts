@@ -4,8 +4,6 @@ import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.
 import { buildUnreadableReport } from '../../app/reports/unreadable-report.js';
 import { UsageError } from '../../app/usage-error.js';
 import { userErrorMessage } from '../../app/user-errors.js';
-import { areSubmissions, checkSubmissions } from '../../features/courses/command/check-submissions.js';
-import { printPatternAdvice } from '../../features/courses/command/pattern-advice.js';
 import type { History } from '../../history/history.js';
 import { AbortedRunError } from '../../history/logs/store.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
@@ -15,23 +13,18 @@ import type { CheckOverrides } from '../../run/check-run.js';
 import { isInterruption } from '../../support/user-code-guards.js';
 import { type CliConsole, createProgressLine } from '../console.js';
 import { handleCliError } from '../error-handler.js';
-import { misappliedBankFlags, printImportWarnings, startTimeBudget, warnIgnoredFlags } from '../flags/check-flags.js';
-import { type CheckCommandFlags, type CheckInput, resolveCheckInputs } from '../flags/check-inputs.js';
+import { misappliedBankFlags, printImportWarnings, startTimeBudget } from '../flags/check-flags.js';
+import type { CheckCommandFlags, CheckInput } from '../flags/check-inputs.js';
 import { openReports } from '../output/report-files.js';
 import { writeCertificate } from './certificate-file.js';
 
 /** Checks every input, prints the results and writes the requested files. Returns the exit code. */
 export function checkAllInputs(
-  files: readonly string[],
+  inputs: readonly CheckInput[],
   selection: CheckSelection & CheckOverrides,
   options: CheckCommandFlags,
   console: CliConsole,
 ): number {
-  if (areSubmissions(files, options)) {
-    warnIgnoredFlags({ '--certificate': options.certificate }, 'with submissions, because it writes one file', console);
-    return checkSubmissions(files, selection, options, console);
-  }
-  const inputs = resolveCheckInputs(files, options);
   const reports = openReports(options, console);
   let hasAbortedRun = false;
   for (const [index, input] of inputs.entries()) {
@@ -71,7 +64,7 @@ function formatTotal(reports: readonly Report[]): string {
  * warning unless `rejectsMisappliedFlags` is set.
  */
 export function checkInput(
-  { name, read, again, reportFields }: CheckInput,
+  { name, read, again, reportFields, advise }: CheckInput,
   selection: CheckSelection & CheckOverrides,
   options: CheckCommandFlags,
   console: CliConsole,
@@ -96,7 +89,7 @@ export function checkInput(
         selection,
         console.program,
       );
-    if (report.verdict === 'unknown') printPatternAdvice(history, report, checkTrial, console);
+    if (report.verdict === 'unknown') advise?.(history, report, checkTrial, console);
     return { report, history };
   } finally {
     progress.clear();

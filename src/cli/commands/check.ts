@@ -1,10 +1,16 @@
 import { Option } from 'commander';
 import { SELECTABLE_LEVELS } from '../../../checkers/serializability/levels.js';
 import { MODEL_NAMES } from '../../app/model-names.js';
-import { LOG_FORMATS } from '../../features/logs/formats/formats.js';
+import { LOG_FORMATS } from '../../history/logs/read-log.js';
 import { checkAllInputs } from '../check/check-all.js';
 import type { AddCommand } from '../command.js';
-import { addCheckCommandFlags, type CheckCommandFlags, parseCheckCommandFlags } from '../flags/check-inputs.js';
+import { setExtensibleAction } from '../command-extension.js';
+import {
+  addCheckCommandFlags,
+  type CheckCommandFlags,
+  parseCheckCommandFlags,
+  resolveCheckInputs,
+} from '../flags/check-inputs.js';
 import { HTML_OPTION } from '../output/report-files.js';
 
 /**
@@ -19,15 +25,11 @@ export const addCheckCommand: AddCommand = (program, console, finish) => {
       '[history...]',
       "a run's history.jsonl, a handwritten history, another tool's log, or a folder of runs such as Jepsen's store/; - reads standard input",
     );
-  const output = new Option(
-    '--output <file...>',
-    'the files that make up one assignment output; requires --system and --input',
-  );
-  addCheckCommandFlags(command, { output, html: new Option(...HTML_OPTION) })
-    .addHelpText('after', HELP)
-    .action(async (files: string[], options: CheckCommandFlags) =>
-      finish(checkAllInputs(files, await parseCheckCommandFlags(options, console), options, console)),
-    );
+  addCheckCommandFlags(command, new Option(...HTML_OPTION)).addHelpText('after', HELP);
+  setExtensibleAction(command, console, finish, async (files, options: CheckCommandFlags) => {
+    const selection = await parseCheckCommandFlags(options);
+    return checkAllInputs(resolveCheckInputs(files, options), selection, options, console);
+  });
 };
 
 const HELP = `

@@ -1,28 +1,22 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { Option } from 'commander';
 import { ensureDirectoryWritable } from '../../app/reports/output-paths.js';
-import { createDatabaseStarter, DATABASES } from '../../features/clusters/starters/database.js';
-import { createTemplateStarter, TEMPLATES } from '../../features/clusters/starters/templates.js';
-import { createComposeStarter } from '../../features/services/compose/starter.js';
 import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
 import { findFolderContaining } from '../../support/package-root.js';
 import type { AddCommand } from '../command.js';
-import { collectFlagValues } from '../flags/option-flags.js';
+import { setExtensibleAction } from '../command-extension.js';
+import type { CliConsole } from '../console.js';
 import { createNodeStarter, STARTER_LANGUAGES } from '../starters/node.js';
 import { ignoreRunsFolder, type Starter, WORKFLOW_PATH } from '../starters/starter.js';
 
-interface Options {
+export interface InitFlags {
   system: string;
   language: string;
-  database?: string;
-  template?: string;
-  compose?: string[];
 }
 
 /** `touchstone init`. */
 export const addInitCommand: AddCommand = (program, console, finish) => {
-  program
+  const command = program
     .command('init')
     .description(
       'create a starter node and scenario, the system file of a service, a TypeScript project or a test of a database, without overwriting any file',
@@ -34,56 +28,36 @@ export const addInitCommand: AddCommand = (program, console, finish) => {
       `the language of the node: ${Object.keys(STARTER_LANGUAGES).join(', ')}; the last two only for mutex-ledger`,
       'python',
     )
-    .addOption(
-      new Option('--database <name>', `write a test of a real server instead: ${DATABASES.join(', ')}`).conflicts([
-        'system',
-        'language',
-      ]),
-    )
-    .addOption(
-      new Option(
-        '--template <name>',
-        `write a TypeScript project instead: ${Object.keys(TEMPLATES).join(', ')}`,
-      ).conflicts(['system', 'language', 'database']),
-    )
-    .addOption(
-      new Option('--compose <file>', 'write a system file for the services of a Compose file instead (repeatable)')
-        .argParser(collectFlagValues)
-        .conflicts(['system', 'language', 'database', 'template']),
-    )
-    .addHelpText('after', HELP)
-    .action((folder: string, options: Options) => {
-      const starter = createStarter(folder, options);
-      ensureDirectoryWritable(folder);
-      for (const [file, text] of Object.entries(starter.files)) {
-        const path = join(folder, file);
-        const exists = existsSync(path);
-        if (!exists) {
-          mkdirSync(dirname(path), { recursive: true });
-          writeFileSync(path, text);
-        }
-        console.out(`${exists ? 'exists ' : 'created'}  ${escapeTerminal(path)}\n`);
-      }
-      const change = ignoreRunsFolder(folder);
-      if (change !== undefined) console.out(`${change}  ${escapeTerminal(join(folder, '.gitignore'))}\n`);
-      const invocation = [...console.program].map(quoteShellWord).join(' ');
-      const steps = [...(folder === '.' ? [] : [`cd ${quoteShellWord(folder)}`]), ...starter.listSteps(invocation)];
-      console.out(`\nNext steps:\n${steps.map((step) => `  ${step}\n`).join('')}`);
-      console.out(starter.notes.map((note) => `\n${escapeTerminal(note)}\n`).join(''));
-      const repository = findFolderContaining('.git', resolve(folder));
-      if (WORKFLOW_PATH in starter.files && repository !== undefined && repository !== resolve(folder))
-        console.out(
-          `\nGitHub reads workflows only at the root of a repository. Move .github to ${escapeTerminal(repository)}.\n`,
-        );
-      finish(0);
-    });
+    .addHelpText('after', HELP);
+  setExtensibleAction(command, console, finish, ([folder], { system, language }: InitFlags) =>
+    writeStarter(createNodeStarter(system, language, folder), folder, console),
+  );
 };
 
-function createStarter(folder: string, { compose, template, database, system, language }: Options): Starter {
-  if (compose !== undefined) return createComposeStarter(compose, folder);
-  if (template !== undefined) return createTemplateStarter(template, folder);
-  if (database !== undefined) return createDatabaseStarter(database, folder);
-  return createNodeStarter(system, language, folder);
+/** Writes the files that do not exist yet, and prints the next steps. Returns the exit code. */
+export function writeStarter(starter: Starter, folder: string, console: CliConsole): number {
+  ensureDirectoryWritable(folder);
+  for (const [file, text] of Object.entries(starter.files)) {
+    const path = join(folder, file);
+    const exists = existsSync(path);
+    if (!exists) {
+      mkdirSync(dirname(path), { recursive: true });
+      writeFileSync(path, text);
+    }
+    console.out(`${exists ? 'exists ' : 'created'}  ${escapeTerminal(path)}\n`);
+  }
+  const change = ignoreRunsFolder(folder);
+  if (change !== undefined) console.out(`${change}  ${escapeTerminal(join(folder, '.gitignore'))}\n`);
+  const invocation = [...console.program].map(quoteShellWord).join(' ');
+  const steps = [...(folder === '.' ? [] : [`cd ${quoteShellWord(folder)}`]), ...starter.listSteps(invocation)];
+  console.out(`\nNext steps:\n${steps.map((step) => `  ${step}\n`).join('')}`);
+  console.out(starter.notes.map((note) => `\n${escapeTerminal(note)}\n`).join(''));
+  const repository = findFolderContaining('.git', resolve(folder));
+  if (WORKFLOW_PATH in starter.files && repository !== undefined && repository !== resolve(folder))
+    console.out(
+      `\nGitHub reads workflows only at the root of a repository. Move .github to ${escapeTerminal(repository)}.\n`,
+    );
+  return 0;
 }
 
 const HELP = `

@@ -11,8 +11,6 @@ import { isDiffFileHeader, splitMutantDiff } from '../../banks/system/mutant-dif
 import type { System } from '../../banks/system/system.js';
 import { planRequirements } from '../../conform/plan-requirements.js';
 import { openConformanceScenarios } from '../../conform/select-scenarios.js';
-import { HISTORY_MUTATIONS } from '../../features/selftest/mutations/catalog.js';
-import type { HistoryMutation } from '../../features/selftest/mutations/mutation.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { type TextLayout, wrapText } from '../../report/terminal/layout.js';
 import type { ClientOperation } from '../../run/clients/operation.js';
@@ -23,16 +21,17 @@ import { alignColumns } from '../../support/display-width.js';
 import { truncateText } from '../../support/format-text.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import type { AddCommand } from '../command.js';
-import { layoutFor } from '../console.js';
+import { setExtensibleAction } from '../command-extension.js';
+import { type CliConsole, layoutFor } from '../console.js';
 
-interface ListFlags {
+export interface ListFlags {
   diff?: true;
   json?: true;
 }
 
 /** `touchstone list`. Every list comes from a registry, so it is always complete. */
 export const addListCommand: AddCommand = (program, console, finish) => {
-  program
+  const command = program
     .command('list')
     .description(
       'list systems, requirements, checkers, rules, faults, scenarios, mutants, mutations or operations, one per line',
@@ -44,48 +43,64 @@ export const addListCommand: AddCommand = (program, console, finish) => {
     )
     .option('--diff', 'with mutants, show how each one changes the reference implementation')
     .option('--json', 'with requirements, print them as one JSON document')
-    .addHelpText('after', HELP)
-    .action((kind: keyof typeof LISTS | 'requirements', argument: string | undefined, { diff, json }: ListFlags) => {
-      if (diff && kind !== 'mutants')
-        throw new UsageError('--diff applies only to mutants: touchstone list mutants --diff');
-      if (kind === 'requirements') {
-        console.out(formatRequirements(argument, json === true));
-        return finish(0);
-      }
-      if (json)
-        throw new UsageError('--json applies only to requirements: touchstone list requirements mutex-ledger --json');
-      const isFile =
-        argument !== undefined &&
-        isSystemPath(argument) &&
-        !(kind === 'scenarios' && listScenarios().some(([path]) => path === argument));
-      const [own, wanted] = isFile ? [resolveSystemArgument(argument), undefined] : [undefined, argument];
-      const all = LISTS[kind](own);
-      const rows = wanted === undefined ? all : all.filter((row) => row[0] === wanted || ownerOf(kind, row) === wanted);
-      if (rows.length === 0 && wanted !== undefined) {
-        if (kind === 'rules' && !wanted.includes('/'))
-          throw unknownValueError('checker', wanted, Object.keys(CHECKERS));
-        throw unknownValueError(kind.slice(0, -1), wanted, [...new Set(all.map(([name]) => name!))]);
-      }
-      if (diff) {
-        const layout = layoutFor(console, 'out');
-        console.out(rows.map(([name, system]) => formatMutantDiff(own ?? SYSTEMS[system!]!, name!, layout)).join('\n'));
-        return finish(0);
-      }
-      for (const line of alignColumns(rows, 'left')) console.out(`${escapeTerminal(line)}\n`);
-      finish(0);
-    });
+    .addHelpText('after', HELP);
+  setExtensibleAction(command, console, finish, ([kind, argument], flags: ListFlags) => {
+    if (kind !== 'requirements') return printList(kind, LISTS[kind], argument, flags, console);
+    rejectDiff(kind, flags);
+    console.out(formatRequirements(argument, flags.json === true));
+    return 0;
+  });
 };
 
-const LISTS = {
-  systems: (own?: System) => systemsToList(own).map((system) => [system.name, describeSystem(system)]),
-  checkers: (own?: System) => checkersToList(own).map(({ name, says: description }) => [name, description]),
-  rules: (own?: System) =>
+/** Returns the rows of a list, each of which starts with a name. `own` is the user's system, if the command names one. */
+type ListRows = (own?: System) => string[][];
+
+function rejectDiff(kind: string, { diff }: ListFlags): void {
+  if (diff && kind !== 'mutants')
+    throw new UsageError('--diff applies only to mutants: touchstone list mutants --diff');
+}
+
+/** Prints the rows that `argument` selects, and returns the exit code. Throws UsageError. */
+export function printList(
+  kind: string,
+  listRows: ListRows,
+  argument: string | undefined,
+  flags: ListFlags,
+  console: CliConsole,
+): number {
+  rejectDiff(kind, flags);
+  if (flags.json)
+    throw new UsageError('--json applies only to requirements: touchstone list requirements mutex-ledger --json');
+  const isFile =
+    argument !== undefined &&
+    isSystemPath(argument) &&
+    !(kind === 'scenarios' && listScenarios().some(([path]) => path === argument));
+  const [own, wanted] = isFile ? [resolveSystemArgument(argument), undefined] : [undefined, argument];
+  const all = listRows(own);
+  const rows = wanted === undefined ? all : all.filter((row) => row[0] === wanted || ownerOf(kind, row) === wanted);
+  if (rows.length === 0 && wanted !== undefined) {
+    if (kind === 'rules' && !wanted.includes('/')) throw unknownValueError('checker', wanted, Object.keys(CHECKERS));
+    throw unknownValueError(kind.slice(0, -1), wanted, [...new Set(all.map(([name]) => name!))]);
+  }
+  if (flags.diff) {
+    const layout = layoutFor(console, 'out');
+    console.out(rows.map(([name, system]) => formatMutantDiff(own ?? SYSTEMS[system!]!, name!, layout)).join('\n'));
+    return 0;
+  }
+  for (const line of alignColumns(rows, 'left')) console.out(`${escapeTerminal(line)}\n`);
+  return 0;
+}
+
+const LISTS: Readonly<Record<string, ListRows>> = {
+  systems: (own) => systemsToList(own).map((system) => [system.name, describeSystem(system)]),
+  checkers: (own) => checkersToList(own).map(({ name, says: description }) => [name, description]),
+  rules: (own) =>
     checkersToList(own).flatMap(({ name, rules }) =>
       Object.entries(rules).map(([rule, { says: description }]) => [`${name}/${rule}`, description]),
     ),
   faults: () => Object.values(FAULTS).map(({ name, says: description }) => [name, description]),
   scenarios: listScenarios,
-  mutants: (own?: System) =>
+  mutants: (own) =>
     systemsToList(own).flatMap((system) =>
       Object.entries(system.mutants).map(([name, { kills, bug }]) => [
         name,
@@ -93,8 +108,7 @@ const LISTS = {
         `${kills.join(', ')}: ${bug}`,
       ]),
     ),
-  mutations: listMutations,
-  operations: (own?: System) =>
+  operations: (own) =>
     systemsToList(own).flatMap(({ name: system, operations }) =>
       Object.entries<ClientOperation>(operations).map(([name, { says: description, arguments: schema }]) => [
         `${name}${formatArguments(schema)}`,
@@ -102,7 +116,7 @@ const LISTS = {
         description,
       ]),
     ),
-} satisfies Record<string, (own?: System) => string[][]>;
+};
 
 /** Lists a system's requirements, each with its level, its sentence and its scenarios. */
 function formatRequirements(nameOrPath: string | undefined, isJson: boolean): string {
@@ -137,14 +151,6 @@ function checkersToList(own: System | undefined): Checker[] {
   return own.spec.checks.flatMap((name) => ownCheckersOf(own).get(name) ?? CHECKERS[name] ?? []);
 }
 
-function listMutations(): string[][] {
-  return Object.entries<HistoryMutation>(HISTORY_MUTATIONS).map(([name, { says: description, detectedBy }]) => [
-    name,
-    detectedBy.join(', '),
-    description,
-  ]);
-}
-
 /** Formats an operation's arguments as a step writes them, such as `: {to, amount}`. Optional ones end with `?`. */
 function formatArguments(schema: { properties?: object; required?: readonly string[] }): string {
   const names = Object.keys(schema.properties ?? {});
@@ -153,7 +159,7 @@ function formatArguments(schema: { properties?: object; required?: readonly stri
 }
 
 /** Returns the checker that a rule belongs to, or the system that a mutant, operation or scenario belongs to. */
-function ownerOf(kind: keyof typeof LISTS, [name, second]: readonly string[]): string | undefined {
+function ownerOf(kind: string, [name, second]: readonly string[]): string | undefined {
   if (kind === 'rules') return name!.split('/')[0];
   if (kind === 'mutants' || kind === 'operations') return second;
   return kind === 'scenarios' ? basename(dirname(name!)) : undefined;

@@ -9,7 +9,6 @@ import { writeHtmlReport } from '../../app/reports/html-file.js';
 import { ensureOutputFile } from '../../app/reports/output-kinds.js';
 import { writeOutputFile } from '../../app/reports/output-paths.js';
 import { UsageError } from '../../app/usage-error.js';
-import { areSubmissions } from '../../features/courses/command/check-submissions.js';
 import { rememberHistorySecrets } from '../../history/output-masking.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { findFirstDifference } from '../../report/first-difference.js';
@@ -20,6 +19,7 @@ import { pluralize } from '../../support/pluralize.js';
 import { writeCertificate } from '../check/certificate-file.js';
 import { checkAllInputs, checkInput } from '../check/check-all.js';
 import type { AddCommand } from '../command.js';
+import { collectFlagValues, setExtensibleAction } from '../command-extension.js';
 import type { CliConsole } from '../console.js';
 import { printImportWarnings, readLogWithFlags, validateCheckFlags, warnIgnoredFlags } from '../flags/check-flags.js';
 import {
@@ -31,8 +31,9 @@ import {
 } from '../flags/check-inputs.js';
 import { openReports } from '../output/report-files.js';
 
-interface Options extends CheckCommandFlags {
+export interface ReportCommandFlags extends CheckCommandFlags {
   o?: string;
+  output?: readonly string[];
   violation?: string;
 }
 
@@ -48,64 +49,67 @@ export const addReportCommand: AddCommand = (program, console, finish) => {
       'anything that check accepts; with two histories, the report shows where they first differ',
     )
     .option('-o <file>', 'the HTML file to write (default: next to the history, or overview.html for several)')
-    .option('--violation <K>', 'include only violation number K and the events that led to it');
-  const output = new Option(
-    '--output <file>',
-    'the same as -o; with --input, the assignment output, as in check',
-  ).argParser((file: string, previous: string[] = []) => [...previous, file]);
-  addCheckCommandFlags(command, { output, html: new Option('--html <file>', 'the same as -o') })
-    .addHelpText('after', HELP)
-    .action(async (args: string[], flags: Options) => {
-      const { files, options } = resolveOutputFlags(args, flags);
-      if (files.length === 0 && options.input === undefined)
-        throw new UsageError('report needs a history, such as runs/my-run/history.jsonl. Put it before the flags.');
-      // A job that runs `check` and then `report` must not get its annotations twice.
-      finish(await reportInputs(files, options, { ...console, env: { ...console.env, GITHUB_ACTIONS: undefined } }));
-    });
+    .option('--violation <K>', 'include only violation number K and the events that led to it')
+    .option('--output <file>', 'the same as -o; with --input, the assignment output, as in check', collectFlagValues);
+  addCheckCommandFlags(command, new Option('--html <file>', 'the same as -o')).addHelpText('after', HELP);
+  // A job that runs `check` and then `report` must not get its annotations twice.
+  setExtensibleAction(command, { ...console, env: { ...console.env, GITHUB_ACTIONS: undefined } }, finish, reportFiles);
 };
 
-/** Moves the name of the HTML file to `html`, so that `output` means what it does in `check`. */
-function resolveOutputFlags(files: string[], { output, ...flags }: Options): { files: string[]; options: Options } {
-  const isAssignment = flags.input !== undefined;
-  const names = new Set(
-    [flags.o, flags.html, isAssignment ? undefined : output?.at(-1)].filter((name) => name !== undefined),
-  );
-  if (names.size > 1) throw new UsageError(`report writes one HTML file, but got ${[...names].join(' and ')}.`);
-  const [html] = names;
-  const options = { ...flags, ...(html !== undefined && { html }) };
-  if (!isAssignment || output === undefined) return { files, options };
-  // As in `check`, the files after `--output a` are further parts of that output.
-  return { files: [], options: { ...options, output: [...output, ...files] } };
-}
-
-async function reportInputs(files: string[], options: Options, console: CliConsole): Promise<number> {
-  if (files.length === 2 && options.input === undefined) {
+/** Returns the exit code. */
+export async function reportFiles(
+  files: readonly string[],
+  flags: ReportCommandFlags,
+  console: CliConsole,
+): Promise<number> {
+  const options = { ...flags, html: chooseHtmlFile([flags.o, flags.html, flags.output?.at(-1)]) };
+  if (files.length === 0)
+    throw new UsageError('report needs a history, such as runs/my-run/history.jsonl. Put it before the flags.');
+  if (files.length === 2) {
     validateCheckFlags(options);
     return compareHistories(files[0]!, files[1]!, options, console);
   }
-  const selection = await parseCheckCommandFlags(options, console);
-  const inputs = areSubmissions(files, options) ? [] : resolveCheckInputs(files, options);
-  const isSingle = inputs.length === 1;
-  if (!isSingle && options.violation !== undefined) throw new UsageError('--violation requires exactly one history.');
-  const html =
-    options.html ?? (isSingle ? defaultOutputPath(options.output?.[0] ?? inputs[0]!.name) : DEFAULT_OVERVIEW);
-  ensureOutputFile('report', html, 'html');
-  let code: number = EXIT.asExpected;
-  if (isSingle) reportOneInput(inputs[0]!, selection, { ...options, html }, console);
-  else {
-    const quiet = options.json === true ? console : { ...console, out() {} };
-    if (checkAllInputs(files, selection, { ...options, html }, quiet) === EXIT.badInput) code = EXIT.badInput;
-  }
-  console[options.json === true ? 'err' : 'out'](`${escapeTerminal(html)}\n`);
-  return code;
+  const selection = await parseCheckCommandFlags(options);
+  const inputs = resolveCheckInputs(files, options);
+  if (inputs.length === 1) return reportOneInput(inputs[0], inputs[0].name, selection, options, console);
+  return reportOverview(options, console, (withPage, quiet) => checkAllInputs(inputs, selection, withPage, quiet));
 }
 
-function reportOneInput(
-  input: CheckInput,
-  selection: CheckSelection & CheckOverrides,
-  options: Options & { html: string },
+/** Returns the file that the flags name, if any. Throws UsageError if they name several. */
+export function chooseHtmlFile(given: readonly (string | undefined)[]): string | undefined {
+  const names = new Set(given.filter((name) => name !== undefined));
+  if (names.size > 1) throw new UsageError(`report writes one HTML file, but got ${[...names].join(' and ')}.`);
+  return [...names][0];
+}
+
+/** Writes the overview of the inputs that `check` checks, and returns the exit code. */
+export function reportOverview<Flags extends ReportCommandFlags>(
+  options: Flags,
   console: CliConsole,
-): void {
+  check: (options: Flags, console: CliConsole) => number,
+): number {
+  if (options.violation !== undefined) throw new UsageError('--violation requires exactly one history.');
+  const html = options.html ?? DEFAULT_OVERVIEW;
+  ensureOutputFile('report', html, 'html');
+  const code = check({ ...options, html }, options.json === true ? console : { ...console, out() {} });
+  printPagePath(html, options, console);
+  return code === EXIT.badInput ? code : EXIT.asExpected;
+}
+
+function printPagePath(html: string, { json }: ReportCommandFlags, console: CliConsole): void {
+  console[json === true ? 'err' : 'out'](`${escapeTerminal(html)}\n`);
+}
+
+/** Writes the page of one input, by default beside `file`. Returns the exit code. */
+export function reportOneInput(
+  input: CheckInput,
+  file: string,
+  selection: CheckSelection & CheckOverrides,
+  options: ReportCommandFlags,
+  console: CliConsole,
+): number {
+  const html = options.html ?? defaultOutputPath(file);
+  ensureOutputFile('report', html, 'html');
   const violationNumber =
     options.violation === undefined ? undefined : parseIntegerFlag('--violation', options.violation, 1);
   // This command writes its own page, which may show a single violation.
@@ -116,14 +120,16 @@ function reportOneInput(
     throw new UsageError(
       `--violation ${violationNumber} is out of range: this history has ${pluralize(listed, 'listed violation')}.`,
     );
-  writeHtmlReport('--output', options.html, report, history, violationNumber);
+  writeHtmlReport('--output', html, report, history, violationNumber);
   if (options.certificate !== undefined)
     writeCertificate(options.certificate, report.checks, { history, name: input.name, flags: options }, console);
   reports.add(report, history);
   reports.finish();
+  printPagePath(html, options, console);
+  return EXIT.asExpected;
 }
 
-function compareHistories(file: string, other: string, options: Options, console: CliConsole): number {
+function compareHistories(file: string, other: string, options: ReportCommandFlags, console: CliConsole): number {
   const { violation, checker, level, model } = options;
   if (violation !== undefined) throw new UsageError('--violation cannot be used when comparing two histories.');
   warnIgnoredFlags(
@@ -138,10 +144,7 @@ function compareHistories(file: string, other: string, options: Options, console
       '--junit': options.junit,
       '--csv': options.csv,
       '--markdown': options.markdown,
-      '--config': options.config,
-      '--sets': options.sets,
       '--system': options.system,
-      '--patterns': options.patterns,
     },
     'when comparing two histories',
     console,

@@ -1,5 +1,4 @@
 import { Option } from 'commander';
-import { EXIT, exitCodeOf } from '../../app/exit-code.js';
 import { EXTERNAL_OPTIONS, PROGRAM_OPTIONS } from '../../app/options/option-table.js';
 import { parseRunRequest } from '../../app/options/run-request.js';
 import { buildUnreadableReport } from '../../app/reports/unreadable-report.js';
@@ -8,13 +7,10 @@ import { openScenarios, type PlannedRun, planRuns } from '../../app/run/plan-run
 import { resolveScenarioFiles } from '../../app/scenario-files.js';
 import { resolveSystemFlag } from '../../app/system-argument.js';
 import { UsageError } from '../../app/usage-error.js';
-import type { AssignmentFlags } from '../../features/courses/command/read-output.js';
-import { runAssignmentInput } from '../../features/courses/command/run-input.js';
-import { runWholeProgram, wantsWholeProgram } from '../../features/courses/inputs/program-scenario.js';
 import { escapeTerminal } from '../../report/escape.js';
-import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import { formatScenarioProblems, ScenarioError } from '../../scenario/scenario-error.js';
 import type { AddCommand } from '../command.js';
+import { setExtensibleAction } from '../command-extension.js';
 import type { CliConsole } from '../console.js';
 import { contextOf } from '../console.js';
 import { addOptions, addRequirementFlags, declareOption } from '../flags/option-flags.js';
@@ -41,36 +37,14 @@ export const addRunCommand: AddCommand = (program, console, finish) => {
     'pcap',
     new Option(...HTML_OPTION),
     'system',
-    new Option(
-      '--input <file>',
-      'run this assignment input (- for standard input, which is answered as it arrives) and print the assignment output on stdout',
-    ),
     declareOption(
       'config',
       "set a key of the scenarios' configuration, such as items=1000, or describe the bank that --input is for (repeatable)",
     ),
-    'sets',
-    ...(['program', 'programOutput', 'patterns', 'programTimeout'] as const),
     ...EXTERNAL_OPTIONS,
   ]);
-  addReportFlags(addRequirementFlags(command))
-    .addHelpText('after', HELP)
-    .action(
-      async (
-        files: string[],
-        options: ReportFlags & AssignmentFlags & { pcap?: string; mutant?: string; program?: string },
-      ) => {
-        if (options.mutant !== undefined && (options.program ?? options.input) !== undefined)
-          throw new UsageError('--mutant requires a scenario, so it cannot be combined with --input or --program.');
-        if (wantsWholeProgram(options)) return finish(await runProgram(files, options, console));
-        const isInput = options.input !== undefined || (options.system !== undefined && files.length === 0);
-        if (isInput && options.pcap !== undefined)
-          throw new UsageError('--pcap cannot be combined with --input. Run a scenario of a system with members.');
-        if (!isInput && options.sets !== undefined)
-          throw new UsageError('--sets selects sets of an assignment input, so it requires --system and --input.');
-        finish(await (isInput ? runAssignmentInput : runScenarioFiles)(files, options, console));
-      },
-    );
+  addReportFlags(addRequirementFlags(command)).addHelpText('after', HELP);
+  setExtensibleAction(command, console, finish, runScenarioFiles);
 };
 
 const HELP = `
@@ -101,16 +75,6 @@ Node programs run with your privileges. Touchstone guards against their bugs, no
 Exit codes: 0 as expected, 1 not as expected, 2 bad usage or scenario, 3 undecided, 4 the run could not complete,
 130 interrupted.
 `;
-
-async function runProgram(files: readonly string[], flags: ReportFlags, console: CliConsole): Promise<number> {
-  if (files.length > 0) throw new UsageError('--program cannot be combined with scenario files.');
-  const request = await parseRunRequest(flags);
-  const reports = openReports(flags, console);
-  const { report, result, interrupted } = await runWholeProgram(request.system, request, contextOf(console));
-  reports.print(renderTerminalReport(report, result.log, reports.layout));
-  reports.add(report, result.log, interrupted ? EXIT.interrupted : exitCodeOf(report));
-  return reports.finish();
-}
 
 /** Runs scenario files, prints their reports and returns the exit code. */
 export async function runScenarioFiles(

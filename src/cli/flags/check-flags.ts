@@ -8,10 +8,10 @@ import { VERDICT_OPTIONS } from '../../app/options/option-table.js';
 import { parseOptions } from '../../app/options/run-request.js';
 import { resolveSystemFlag } from '../../app/system-argument.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
-import { LOG_FORMATS, readLog } from '../../features/logs/formats/formats.js';
-import { adaptCustomModel } from '../../features/logs/models/custom-model.js';
+import { checkerOfModel } from '../../app/user-model.js';
 import type { History } from '../../history/history.js';
 import { importWarningsOf } from '../../history/import-notes.js';
+import { LOG_FORMATS, readLog } from '../../history/logs/read-log.js';
 import { escapeTerminal } from '../../report/escape.js';
 import type { CheckOverrides } from '../../run/check-run.js';
 import { isSystemPath } from '../../scenario/system-file/load.js';
@@ -94,7 +94,7 @@ export async function parseCheckFlags(options: CheckFlags): Promise<CheckSelecti
 
 async function parseModelFlag(model: string): Promise<CheckSelection> {
   if (!isModulePath(model)) return { model };
-  return { customModel: adaptCustomModel(mainExportOf(await importUserModule('--model', model)), model) };
+  return { customModel: checkerOfModel(mainExportOf(await importUserModule('--model', model)), model) };
 }
 
 /** Reads a log as the flags describe it. Throws HistoryError. */

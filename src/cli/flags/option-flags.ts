@@ -1,10 +1,6 @@
 import { type Command, Option } from 'commander';
 import { flagOfOption, type OptionName, optionSpecOf, VERDICT_OPTIONS } from '../../app/options/option-table.js';
-
-/** The parser of a flag that may be given several times. */
-export function collectFlagValues(value: string, previous: string[] = []): string[] {
-  return [...previous, value];
-}
+import { collectFlagValues } from '../command-extension.js';
 
 /** Declares the flag of an option in the table. A command may give it another help text and placeholder. */
 export function declareOption(name: OptionName, help?: string, syntax?: string): Option {

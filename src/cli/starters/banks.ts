@@ -3,7 +3,7 @@ import type { Bank } from '../../banks/system/bank.js';
 import type { Transport } from '../../hosts/node-api/transport.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { type ExampleLanguage, type ExampleNode, GO_BUILD, NODE_COMMANDS } from './example-node.js';
-import { readExample, readExampleFolder, readIfPresent } from './starter.js';
+import { readExample, readExampleFolder, readIfPresent, type StarterTexts } from './starter.js';
 
 /** The starter files and commands for one language. */
 interface Language {
@@ -97,3 +97,14 @@ function rewriteGoImports(source: string, folder: string): string {
  * module that requires the NATS link.
  */
 const listExcludedFiles = (system: string) => [system, 'impatient.py', 'without_evidence.py', 'go', 'go.{mod,sum}'];
+
+/** The files that the sharded banks share. A starter has them next to its node. */
+const PAXOS_FOLDER = 'internal/typescript';
+
+export function readTypedBankNode({ name, starter }: Bank<unknown>): StarterTexts {
+  const own = Object.entries(readExampleFolder(join(name, 'typescript')));
+  return {
+    ...Object.fromEntries(own.map(([file, text]) => [file, text.replaceAll(`'../../${PAXOS_FOLDER}/`, "'./")])),
+    ...(starter.usesPaxos && readExampleFolder(PAXOS_FOLDER)),
+  };
+}

@@ -1,11 +1,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
-import { BANK_SYSTEMS, SYSTEMS } from '../../banks/registry.js';
-import { describeMaelstromNode } from '../../features/maelstrom/starter.js';
+import { SYSTEMS } from '../../banks/registry.js';
 import { VERSION } from '../../support/package-root.js';
-import { describeBankNode } from './banks.js';
 import { type ExampleLanguage, type ExampleNode, formatNodeFlags } from './example-node.js';
+import { examplesOf } from './node-examples.js';
 import { readIfPresent, type Starter, WORKFLOW_PATH } from './starter.js';
 import { toTypeScript } from './typescript.js';
 
@@ -43,7 +42,7 @@ export function createNodeStarter(system: string, language: string, folder: stri
     throw new UsageError(
       `There is no ${language} starter for ${system}. Choose another --language, or start from --system ${only.system} and keep its connection module, ${only.link}, which serves any system.`,
     );
-  const example = describeExampleNode(system, source, folder);
+  const example = examplesOf(system).describe(system, source, folder);
   rejectOtherSystem(folder, system);
   const node = translate?.(example, system, folder) ?? example;
   const nodeFlags = formatNodeFlags(node);
@@ -106,10 +105,4 @@ jobs:
     steps:
 ${formatted.join('\n')}
 `;
-}
-
-export function describeExampleNode(system: string, language: ExampleLanguage, folder: string): ExampleNode {
-  return Object.hasOwn(BANK_SYSTEMS, system)
-    ? describeBankNode(BANK_SYSTEMS[system]!, language, folder)
-    : describeMaelstromNode(system, language);
 }

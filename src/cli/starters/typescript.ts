@@ -1,18 +1,14 @@
 import { join } from 'node:path';
 import { UsageError } from '../../app/usage-error.js';
-import { BANK_SYSTEMS } from '../../banks/registry.js';
-import { exampleNameOf } from '../../features/maelstrom/starter.js';
 import { quoteShellWord } from '../../report/escape.js';
 import { OLDEST_NODE_RELEASE } from '../../support/package-root.js';
 import { type ExampleNode, formatNodeFlags } from './example-node.js';
+import { examplesOf } from './node-examples.js';
 import { packPackage } from './pack-package.js';
-import { readExample, readExampleFolder, readIfPresent, type StarterTexts, TARBALL_PATH } from './starter.js';
+import { readExample, readIfPresent, TARBALL_PATH } from './starter.js';
 
 /** An .mts file is an ES module whatever package.json says, and is imported by the name of its .mjs file. */
 const COMMAND = 'node --import tsx node.mts';
-
-/** The files that the sharded banks share. A starter has them next to its node. */
-const PAXOS_FOLDER = 'internal/typescript';
 
 const TOOLS = ['@types/node', 'tsx', 'typescript'];
 
@@ -33,7 +29,7 @@ export function toTypeScript(javaScript: ExampleNode, system: string, folder: st
   return {
     ...node,
     files: {
-      ...readTypedNode(system),
+      ...examplesOf(system).readTypeScript(system),
       'package.json': formatJson(manifest),
       'tsconfig.json': formatJson({
         compilerOptions: { target: 'es2025', module: 'nodenext', types: ['node'], noEmit: true, strict: true },
@@ -47,16 +43,6 @@ export function toTypeScript(javaScript: ExampleNode, system: string, folder: st
 }
 
 const formatJson = (value: object) => `${JSON.stringify(value, undefined, 2)}\n`;
-
-function readTypedNode(system: string): StarterTexts {
-  if (!Object.hasOwn(BANK_SYSTEMS, system))
-    return { 'node.mts': readExample(`maelstrom/typescript/${exampleNameOf(system)}.mts`) };
-  const own = Object.entries(readExampleFolder(join(system, 'typescript')));
-  return {
-    ...Object.fromEntries(own.map(([file, text]) => [file, text.replaceAll(`'../../${PAXOS_FOLDER}/`, "'./")])),
-    ...(BANK_SYSTEMS[system].starter.usesPaxos && readExampleFolder(PAXOS_FOLDER)),
-  };
-}
 
 function readManifest(file: string): Manifest | undefined {
   const text = readIfPresent(file);

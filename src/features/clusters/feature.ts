@@ -4,6 +4,7 @@ import { gracefulRestart, groupFailover, operatorAction, replace, upgrade, wipe 
 import { outsideCommand, proxyCut, proxyStall } from './faults/outside.js';
 import { membersSection } from './members/section.js';
 import { outsideSection } from './outside/section.js';
+import { initDatabase, initTemplate } from './starters/init-flags.js';
 import { membersTestbed } from './testbed/members-testbed.js';
 
 export const clustersFeature: Feature = {
@@ -23,4 +24,5 @@ export const clustersFeature: Feature = {
     gracefulRestart,
     groupFailover,
   ],
+  commandExtensions: [initDatabase, initTemplate],
 };

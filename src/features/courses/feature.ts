@@ -1,4 +1,6 @@
 import type { Feature } from '../../feature.js';
+import { COURSE_FLAGS } from './command/flags.js';
+import { wholeProgramBuilder } from './inputs/program-options.js';
 import { programTestbed } from './program/program-testbed.js';
 import { programSection } from './program/section.js';
 
@@ -6,4 +8,6 @@ export const coursesFeature: Feature = {
   name: 'courses',
   sections: [programSection],
   testbeds: [programTestbed],
+  scenarioBuilders: [wholeProgramBuilder],
+  commandExtensions: COURSE_FLAGS,
 };

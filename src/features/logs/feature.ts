@@ -1,4 +1,6 @@
 import type { Feature } from '../../feature.js';
+import { FOREIGN_FORMATS } from './formats/formats.js';
+import { adaptCustomModel } from './models/custom-model.js';
 
 export const logsFeature: Feature = {
   name: 'logs',
@@ -10,4 +12,6 @@ export const logsFeature: Feature = {
       load: async () => (await import('./verify-command.js')).addVerifyCommand,
     },
   ],
+  formats: FOREIGN_FORMATS,
+  modelAdapters: [{ name: 'sequential', adapt: adaptCustomModel }],
 };

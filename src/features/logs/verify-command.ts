@@ -16,13 +16,13 @@ import type { Certificate, LinearizationCertificate } from '../../history/certif
 import { digestCalls } from '../../history/digest-calls.js';
 import { skippedWriteOf } from '../../history/import-notes.js';
 import { CertificateFileError, parseCertificate } from '../../history/io/certificate-file.js';
+import { LOG_FORMATS, readLog } from '../../history/logs/read-log.js';
 import { digestTransactions } from '../../history/transactions/digest.js';
 import { transactionsOf } from '../../history/transactions/from-history.js';
 import { assumePreloaded } from '../../history/transactions/preloaded.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { decodeText } from '../../support/plain-text.js';
 import { pluralize } from '../../support/pluralize.js';
-import { LOG_FORMATS, readLog } from './formats/formats.js';
 import { VERIFICATION_TIMED_OUT } from './verify/exhaustive.js';
 import { findLinearizationFlaw } from './verify/linearization/verify.js';
 import { findCertificateFlaw } from './verify/verify.js';

@@ -1,8 +1,10 @@
 import { join } from 'node:path';
 import { UsageError } from '../../app/usage-error.js';
 import { type ExampleLanguage, type ExampleNode, GO_BUILD, NODE_COMMANDS } from '../../cli/starters/example-node.js';
+import type { NodeExamples } from '../../cli/starters/node-examples.js';
 import { readExample, readExampleFolder, type StarterTexts } from '../../cli/starters/starter.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
+import { MAELSTROM_SYSTEMS } from './workloads/workloads.js';
 
 /** The examples that serve two workloads. The others have their workload's name. */
 const EXAMPLE_NAMES: Readonly<Record<string, string>> = {
@@ -12,7 +14,7 @@ const EXAMPLE_NAMES: Readonly<Record<string, string>> = {
   'txn-rw-register': 'txn',
 };
 
-export const exampleNameOf = (workload: string) => EXAMPLE_NAMES[workload] ?? workload;
+const exampleNameOf = (workload: string) => EXAMPLE_NAMES[workload] ?? workload;
 
 const GO_WORKLOADS = ['unique-ids', 'broadcast', 'g-counter'];
 
@@ -31,7 +33,7 @@ const READ_FILES: Readonly<Partial<Record<ExampleLanguage, (example: string) => 
 };
 
 /** Throws UsageError if the workload has no example in the language. */
-export function describeMaelstromNode(workload: string, language: ExampleLanguage): ExampleNode {
+function describeMaelstromNode(workload: string, language: ExampleLanguage): ExampleNode {
   const isGo = language === 'go';
   if (isGo && !GO_WORKLOADS.includes(workload))
     throw new UsageError(
@@ -55,3 +57,10 @@ expect: pass
     notes: [`The guide is ${join(PACKAGE_ROOT, 'docs/nodes.md')}`],
   };
 }
+
+export const MAELSTROM_EXAMPLES: NodeExamples = {
+  name: 'maelstrom',
+  systems: Object.keys(MAELSTROM_SYSTEMS),
+  describe: describeMaelstromNode,
+  readTypeScript: (workload) => ({ 'node.mts': readExample(`maelstrom/typescript/${exampleNameOf(workload)}.mts`) }),
+};

@@ -17,13 +17,13 @@ import { type CliConsole, createProgressLine, layoutFor } from '../../cli/consol
 import { type CheckFlags, formatCheckFlags, parseCheckFlags, validateCheckFlags } from '../../cli/flags/check-flags.js';
 import { JSON_OPTION } from '../../cli/output/report-files.js';
 import { readHistoryFile } from '../../history/io/read.js';
+import { detectLogFormat } from '../../history/logs/read-log.js';
 import { readLogHead } from '../../history/logs/source.js';
 import { quoteShellWord, stringifySafely } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
 import type { CheckOverrides } from '../../run/check-run.js';
 import { didYouMean } from '../../support/did-you-mean.js';
 import { pluralize } from '../../support/pluralize.js';
-import { detectLogFormat } from '../logs/formats/formats.js';
 import { type MutantResult, rulesNeverViolated, runSystemMutants } from './run-mutants.js';
 import { type MutationReport, runHistoryMutations } from './run-mutations.js';
 import {

@@ -1,4 +1,5 @@
 import type { Feature } from '../../feature.js';
+import { listMutations } from './list-mutations.js';
 
 export const selftestFeature: Feature = {
   name: 'selftest',
@@ -10,4 +11,5 @@ export const selftestFeature: Feature = {
       load: async () => (await import('./command.js')).addSelftestCommand,
     },
   ],
+  commandExtensions: [listMutations],
 };

@@ -1,4 +1,5 @@
 import type { Feature } from '../../feature.js';
+import { exploreOnSeveralMachines } from './explore-flags.js';
 
 export const workersFeature: Feature = {
   name: 'workers',
@@ -10,4 +11,5 @@ export const workersFeature: Feature = {
       load: async () => (await import('./command.js')).addWorkerCommand,
     },
   ],
+  commandExtensions: [exploreOnSeveralMachines],
 };

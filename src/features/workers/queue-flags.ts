@@ -60,6 +60,11 @@ export function addWorkersFlags(command: Command): Command {
   return addQueueLoginFlags(command);
 }
 
+/** Whether `--workers` or a flag that goes with it was given. */
+export function hasWorkersFlag(flags: WorkersFlags): boolean {
+  return ['workers', 'waitForWorkers', ...Object.keys(FILE_FLAGS)].some((flag) => flag in flags);
+}
+
 /** Returns undefined without `--workers`. Call it once, before any node starts: see `takeQueueAddress`. */
 export function parseWorkersFlags(flags: WorkersFlags, console: CliConsole): WorkersOptions | undefined {
   const { workers, waitForWorkers } = flags;

@@ -8,8 +8,8 @@ import { HOSTILE_STRINGS } from '../../../test/support/report/hostile-strings.js
 import { SAMPLE_EVENTS, sampleHistory } from '../../../test/support/report/sample-history.js';
 import { sampleReport, sampleVerdict } from '../../../test/support/report/sample-report.js';
 import { playLostUpdate, sampleServicePage } from '../../../test/support/report/sample-service.js';
-import { LOG_FORMATS, readLog } from '../../features/logs/formats/formats.js';
 import type { EventLine } from '../../history/event.js';
+import { LOG_FORMATS, readLog } from '../../history/logs/read-log.js';
 import { RECORDED_SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { runInSimulation } from '../../run/simulate.js';
 import { parseScenario } from '../../scenario/parse.js';

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { growOnlySet } from '../../../checkers/more/set/checker.js';
 import { sampleVerdict } from '../../../test/support/report/sample-report.js';
-import { readLog } from '../../features/logs/formats/formats.js';
 import type { EventLine } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import { historyFromEvents } from '../../history/io/hand-written.js';
+import { readLog } from '../../history/logs/read-log.js';
 import { renderRunChart } from './run-chart.js';
 
 function importLog(entries: readonly object[]): History {

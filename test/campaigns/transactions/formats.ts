@@ -1,7 +1,7 @@
 import { ISOLATION_LEVELS, type IsolationLevel } from '../../../checkers/serializability/levels.js';
-import { LOG_FORMATS } from '../../../src/features/logs/formats/formats.js';
 import type { SeedTally } from '../../../src/features/search/explore/tally.js';
 import { memorySink } from '../../../src/history/io/recorder/sinks.js';
+import { LOG_FORMATS } from '../../../src/history/logs/read-log.js';
 import { transactionsOf } from '../../../src/history/transactions/from-history.js';
 import type { Transactions } from '../../../src/history/transactions/model.js';
 import { generateTransactions } from '../../generators/transactions/columns.js';

@@ -1,6 +1,6 @@
 import { runChecker } from '../../../checkers/core/run-checker.js';
 import { linearizability } from '../../../checkers/more/linearizability/checker.js';
-import { detectLogFormat, LOG_FORMATS } from '../../../src/features/logs/formats/formats.js';
+import { detectLogFormat, LOG_FORMATS } from '../../../src/history/logs/read-log.js';
 import { createLogSource } from '../../../src/history/logs/source.js';
 
 /** One line of a Jepsen log. The value is EDN. */

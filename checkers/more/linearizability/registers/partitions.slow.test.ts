@@ -1,5 +1,5 @@
-import { detectLogFormat, LOG_FORMATS } from '../../../../src/features/logs/formats/formats.js';
 import type { ImportOptions } from '../../../../src/history/logs/options.js';
+import { detectLogFormat, LOG_FORMATS } from '../../../../src/history/logs/read-log.js';
 import { createLogSource } from '../../../../src/history/logs/source.js';
 import { runChecker } from '../../../core/run-checker.js';
 import { linearizability } from '../checker.js';

@@ -1,12 +1,10 @@
+import { DECIMAL } from '../../../app/options/numbers.js';
 import type { OptionsAffecting } from '../../../app/options/option-table.js';
 import type { RunRequest } from '../../../app/options/run-request.js';
 import { UsageError } from '../../../app/usage-error.js';
-import { parseDuration } from '../../../hosts/node-api/duration.js';
 
 /** The options of `bench`. Its quantities are still text, because their limits and units depend on each other. */
 export type BenchFlags = Pick<RunRequest, 'seed' | OptionsAffecting<'benchmark' | 'programs'>>;
-
-const DECIMAL = /^\d{1,15}(\.\d+)?$/;
 
 /** Parses a number from 0 to `max`. Throws UsageError. */
 export function parseNumberFlag(flag: string, text: string, max: number): number {
@@ -29,17 +27,4 @@ export function parsePercentFlag(flag: string, text: string): number {
         `${nameOf(flag)} ${text} is ambiguous. Write ${Number((percent * 100).toPrecision(12))}% or ${text}%.`,
     );
   return percent;
-}
-
-/** Adds `unit` to a bare number, and returns the duration in scenario syntax and in ns. Throws UsageError. */
-export function parseDurationFlag(flag: string, given: string, unit: 's' | 'ms'): { text: string; ns: number } {
-  const ns = parseDuration(given, unit);
-  if (ns !== undefined) return { text: DECIMAL.test(given) ? `${given}${unit}` : given, ns };
-  throw new UsageError((nameOf) => `${nameOf(flag)} must be a duration such as 250ms, 30s or 2m, but got "${given}".`);
-}
-
-/** Parses an integer from 1 to `max`. Throws UsageError. */
-export function parseCountFlag(flag: string, text: string, max: number): number {
-  if (/^\d+$/.test(text) && Number(text) >= 1 && Number(text) <= max) return Number(text);
-  throw new UsageError((nameOf) => `${nameOf(flag)} must be an integer from 1 to ${max}, but got "${text}".`);
 }

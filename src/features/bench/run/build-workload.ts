@@ -1,13 +1,12 @@
-import { parseImbalanceFlag, parseIntegerFlag } from '../../../app/options/numbers.js';
-import { UsageError, unknownValueError } from '../../../app/usage-error.js';
-import { MAX_SCENARIO_CLIENTS } from '../../../scenario/schema/workload.js';
 import {
-  type BenchFlags,
   parseCountFlag,
   parseDurationFlag,
-  parseNumberFlag,
-  parsePercentFlag,
-} from './bench-flags.js';
+  parseImbalanceFlag,
+  parseIntegerFlag,
+} from '../../../app/options/numbers.js';
+import { UsageError, unknownValueError } from '../../../app/usage-error.js';
+import { MAX_SCENARIO_CLIENTS } from '../../../scenario/schema/workload.js';
+import { type BenchFlags, parseNumberFlag, parsePercentFlag } from './bench-flags.js';
 
 interface Preset {
   transactions: number;

@@ -1,12 +1,13 @@
 import { operationEffectsOf, UNANSWERED } from '../../../../checkers/analysis/operation-effects.js';
 import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
+import { parseDurationFlag } from '../../../app/options/numbers.js';
 import { UsageError } from '../../../app/usage-error.js';
 import type { History } from '../../../history/history.js';
 import type { UnmetExpectation } from '../../../run/result.js';
 import { formatThousands } from '../../../support/pluralize.js';
 import type { BenchmarkFigures } from '../report/figures.js';
 import { findMeasuredPeriod, measuredOperations } from '../report/operations.js';
-import { type BenchFlags, parseDurationFlag, parseNumberFlag } from './bench-flags.js';
+import { type BenchFlags, parseNumberFlag } from './bench-flags.js';
 import { MAX_BENCH_TPS } from './build-workload.js';
 
 /** The limits that a benchmark must meet to exit with 0. */

@@ -5,9 +5,7 @@ import { openSystemFile } from '../../../run/open-system.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { clusterOf } from '../adapter/api/members.js';
 import { findMissingServer } from '../members/requirements.js';
-
-/** The folders of examples/databases. */
-export const DATABASES = ['etcd', 'postgresql', 'mariadb', 'redis', 'redis-cluster', 'nats'];
+import { DATABASES } from './names.js';
 
 const ALIASES: Readonly<Record<string, string>> = { postgres: 'postgresql', jetstream: 'nats', 'nats-server': 'nats' };
 

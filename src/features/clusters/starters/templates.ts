@@ -11,6 +11,7 @@ import {
   WORKFLOW_PATH,
 } from '../../../cli/starters/starter.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
+import type { TEMPLATE_NAMES } from './names.js';
 
 /** A project in examples/templates, with a package.json and a system.yaml. */
 interface Template {
@@ -29,7 +30,7 @@ export const TEMPLATES: Readonly<Record<string, Template>> = {
   'own-system': { steps: ['npx touchstone explore system.yaml --save-failures failures'], guide: 'docs/own-system.md' },
   'http-service': SERVICE,
   'nats-service': SERVICE,
-};
+} satisfies Record<(typeof TEMPLATE_NAMES)[number], Template>;
 
 /** The package has no hidden files, so a template keeps them under other names. */
 const HIDDEN_FILES: Readonly<Record<string, string>> = { gitignore: '.gitignore', 'workflow.yml': WORKFLOW_PATH };

@@ -3,8 +3,9 @@ import { EXIT, exitCodeOf } from '../../../app/exit-code.js';
 import { buildHistoryReport, runSelectedChecks } from '../../../app/history-report.js';
 import { buildUnreadableReport } from '../../../app/reports/unreadable-report.js';
 import { type CliConsole, createProgressLine } from '../../../cli/console.js';
-import { type CheckFlags, startTimeBudget } from '../../../cli/flags/check-flags.js';
-import { openReports, type ReportFlags } from '../../../cli/output/report-files.js';
+import { startTimeBudget, warnIgnoredFlags } from '../../../cli/flags/check-flags.js';
+import type { CheckCommandFlags } from '../../../cli/flags/check-inputs.js';
+import { openReports } from '../../../cli/output/report-files.js';
 import type { History } from '../../../history/history.js';
 import { importWarningsOf } from '../../../history/import-notes.js';
 import { toTableRow } from '../../../report/ci/tables.js';
@@ -18,7 +19,7 @@ import { UnreadableArgumentError } from '../inputs/read-text.js';
 import { findSubmissions, type OutputProbe, type Submission } from './find-submissions.js';
 import { type AssignmentFlags, assignmentOutputArgs, readAssignmentOutput } from './read-output.js';
 
-type Options = CheckFlags & AssignmentFlags & ReportFlags;
+type Options = CheckCommandFlags & AssignmentFlags;
 
 /** Whether the positional arguments are submissions, that is, the outputs of many programs for one assignment input. */
 export function areSubmissions(files: readonly string[], { system, input, output }: AssignmentFlags): boolean {
@@ -35,6 +36,7 @@ export function checkSubmissions(
   options: Options,
   console: CliConsole,
 ): number {
+  warnIgnoredFlags({ '--certificate': options.certificate }, 'with submissions, because it writes one file', console);
   const collector = openReports(options, console);
   const { print, reports } = collector;
   const { submissions, ignored } = findSubmissions(paths, createOutputProbe(options));

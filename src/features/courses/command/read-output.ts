@@ -13,11 +13,9 @@ export interface AssignmentFlags extends InputSettingFlags {
   patterns?: string;
 }
 
-/** Whether the flags ask to check an assignment output. Throws UsageError if only some of the three flags are given. */
-export function wantsAssignmentOutput({ system, input, output }: AssignmentFlags): boolean {
-  const flagCount = [system, input, output].filter((option) => option !== undefined).length;
-  if (flagCount === 0) return false;
-  if (flagCount === 3) return true;
+/** Throws UsageError unless the flags name a system, an input and an output. */
+export function ensureOutputFlags({ system, input, output }: AssignmentFlags): void {
+  if ([system, input, output].every((flag) => flag !== undefined)) return;
   throw new UsageError(
     '--system, --input and --output must be given together, as in: check --system branch-bank --input input.json --output output.json',
   );

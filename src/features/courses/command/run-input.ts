@@ -14,10 +14,16 @@ import { RECORDED_SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
 import { parseScenario } from '../../../scenario/parse.js';
 import { assignmentInputToScenario, assignmentOutputLines } from '../inputs/input-scenario.js';
 import { formatInputSettings, parseInputSettings } from '../inputs/input-settings.js';
+import { wantsWholeProgram } from '../inputs/program-options.js';
+import { runWholeProgram } from '../inputs/program-scenario.js';
 import { readTextArgument, STANDARD_INPUT } from '../inputs/read-text.js';
 import { openGrowingText } from './growing-text.js';
 import type { AssignmentFlags } from './read-output.js';
 import { streamAssignmentInput } from './stream-input.js';
+
+export type RunAssignmentFlags = ReportFlags &
+  AssignmentFlags &
+  Partial<Record<'pcap' | 'mutant' | 'program' | 'programOutput' | 'programTimeout', string>>;
 
 /**
  * The state of the nodes, and then that of the checkers, grows with the input. By default V8 lets the heap reach up to
@@ -25,8 +31,34 @@ import { streamAssignmentInput } from './stream-input.js';
  */
 const HEAP_GROWTH_FLAG = '--heap-growing-percent=25';
 
+/** Implements `run` with an assignment input. Returns the exit code. */
+export function runAssignment(
+  files: readonly string[],
+  flags: RunAssignmentFlags,
+  console: CliConsole,
+): Promise<number> {
+  if (flags.mutant !== undefined && (flags.program ?? flags.input) !== undefined)
+    throw new UsageError('--mutant requires a scenario, so it cannot be combined with --input or --program.');
+  if (wantsWholeProgram(flags)) return runProgram(files, flags, console);
+  if (flags.input === undefined && (flags.system === undefined || files.length > 0))
+    throw new UsageError('--sets selects sets of an assignment input, so it requires --system and --input.');
+  if (flags.pcap !== undefined)
+    throw new UsageError('--pcap cannot be combined with --input. Run a scenario of a system with members.');
+  return runAssignmentInput(files, flags, console);
+}
+
+async function runProgram(files: readonly string[], flags: ReportFlags, console: CliConsole): Promise<number> {
+  if (files.length > 0) throw new UsageError('--program cannot be combined with scenario files.');
+  const request = await parseRunRequest(flags);
+  const reports = openReports(flags, console);
+  const { report, result, interrupted } = await runWholeProgram(request.system, request, contextOf(console));
+  reports.print(renderTerminalReport(report, result.log, reports.layout));
+  reports.add(report, result.log, interrupted ? EXIT.interrupted : exitCodeOf(report));
+  return reports.finish();
+}
+
 /** Implements `run --system SYSTEM --input FILE`. The assignment output goes to stdout and the report to stderr. */
-export async function runAssignmentInput(
+async function runAssignmentInput(
   files: readonly string[],
   options: ReportFlags & AssignmentFlags,
   console: CliConsole,

@@ -1,16 +1,10 @@
 import { applyDeploymentFlags, flagProblemError } from '../../../app/options/deployment-settings.js';
-import { RUN_OPTIONS } from '../../../app/options/option-table.js';
 import { formatOptions } from '../../../app/options/run-request.js';
 import { UsageError } from '../../../app/usage-error.js';
 import type { System } from '../../../banks/system/system.js';
 import { ScenarioError } from '../../../scenario/scenario-error.js';
 import type { InputSettings } from '../course/assignment.js';
 import { parseLiveScenario } from '../live/live-scenario.js';
-
-export const INPUT_CONFIG_HELP =
-  'describe the bank that --input is for: clusters, clusterSize, items or initialBalance, as in clusters=5 (repeatable)';
-
-export const SETS_OPTION = [RUN_OPTIONS.sets.flag, RUN_OPTIONS.sets.help] as const;
 
 /** The flags that accompany an assignment input. */
 export interface InputSettingFlags {

@@ -1,17 +1,10 @@
 import { basename } from 'node:path';
 import type { AppContext } from '../../../app/context.js';
-import {
-  flagOfOption,
-  type OptionName,
-  PROGRAM_OPTIONS,
-  WHOLE_PROGRAM_OPTIONS,
-} from '../../../app/options/option-table.js';
+import { flagOfOption, PROGRAM_OPTIONS, WHOLE_PROGRAM_OPTIONS } from '../../../app/options/option-table.js';
 import { formatOptions, type RunRequest } from '../../../app/options/run-request.js';
-import { createOutputDirectory } from '../../../app/reports/output-paths.js';
 import { ensureNodeCommandRunnable } from '../../../app/run/node-programs.js';
 import { planRuns } from '../../../app/run/plan-runs.js';
 import { type CompletedRun, rerunArguments, runAndReport } from '../../../app/run/run-one.js';
-import { saveScenarioDocument } from '../../../app/scenario-files.js';
 import { splitCommand } from '../../../app/split-command.js';
 import { UsageError } from '../../../app/usage-error.js';
 import { SYSTEMS } from '../../../banks/registry.js';
@@ -20,7 +13,6 @@ import { parseScenario } from '../../../scenario/parse.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { ScenarioError } from '../../../scenario/scenario-error.js';
 import { withPlan } from '../../../scenario/section.js';
-import { type ExploredScenario, type ExploreHooks, exploreScenario } from '../../search/session/explore-scenario.js';
 import { programOf, programSection } from '../program/section.js';
 import { parseInputSettings } from './input-settings.js';
 import { readPatternFile } from './pattern-file.js';
@@ -28,22 +20,7 @@ import { readTextArgument } from './read-text.js';
 
 /** These concern nodes, clients and brokers, which a whole program brings itself. */
 const EXCLUDED_OPTIONS = [...PROGRAM_OPTIONS, 'nats', 'external', 'minOk', 'mutant'] as const;
-/** A run starts several interpreters, so it takes about a second. */
-const DEFAULT_SEEDS = 100;
 const GENERATED_FILE = 'input.txt';
-
-/** Returns whether the request is for a whole program. Throws UsageError if it has only options that go with one. */
-export function wantsWholeProgram(
-  request: { [Name in OptionName]?: unknown },
-  dependents: readonly OptionName[] = [],
-): boolean {
-  if (request.program !== undefined) return true;
-  const stray = (['programOutput', 'programTimeout', 'patterns', ...dependents] as const).find(
-    (one) => request[one] !== undefined,
-  );
-  if (stray === undefined) return false;
-  throw new UsageError((nameOf) => `${nameOf(flagOfOption(stray))} requires ${nameOf('--program')}.`);
-}
 
 /** Runs the program of `--program` once, and checks its output. Throws UsageError or AssignmentInputError. */
 export function runWholeProgram(system: unknown, request: RunRequest, context: AppContext): Promise<CompletedRun> {
@@ -52,28 +29,8 @@ export function runWholeProgram(system: unknown, request: RunRequest, context: A
   return runAndReport(planned, rerunArguments(planned, request, source), request, context);
 }
 
-/**
- * Simulates that program with many seeds, which without `--input` generate their own inputs. Like the search of a system, it
- * stops at the first failure and shrinks it.
- */
-export function exploreWholeProgram(
-  system: unknown,
-  request: RunRequest,
-  context: AppContext,
-  hooks?: ExploreHooks,
-): Promise<ExploredScenario> {
-  const scenario = buildProgramScenario(system, request, true);
-  createOutputDirectory(request.out);
-  // The report gives a command for each failing seed, which needs a file.
-  const file = programOf(scenario)!.isGenerated
-    ? scenario.system
-    : saveScenarioDocument(scenario, request.out, 'program');
-  const { failFast = true, shrink = true, seeds = request.for === undefined ? DEFAULT_SEEDS : undefined } = request;
-  const search = { ...request, failFast, shrink, seeds, config: undefined };
-  return exploreScenario({ ...scenario, file }, search, context, hooks);
-}
-
-function buildProgramScenario(name: unknown, request: RunRequest, mayGenerate: boolean): Scenario {
+/** Throws UsageError or AssignmentInputError. `mayGenerate` allows a request without `--input`, if the bank can generate inputs. */
+export function buildProgramScenario(name: unknown, request: RunRequest, mayGenerate: boolean): Scenario {
   const { program, input: file = GENERATED_FILE, programOutput: output, programTimeout } = request;
   const banks = Object.values(SYSTEMS).filter(({ readOutput }) => readOutput !== undefined);
   const system = banks.find((bank) => bank.name === name);

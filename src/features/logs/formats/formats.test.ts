@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { HistoryError } from '../../../history/io/errors.js';
 import { minimalHeader } from '../../../history/io/hand-written.js';
+import { detectLogFormat, LOG_FORMATS, readLog } from '../../../history/logs/read-log.js';
 import { createLogSource } from '../../../history/logs/source.js';
-import { detectLogFormat, LOG_FORMATS, readLog } from './formats.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'formats-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { formatImportedTransactions } from '../../../../test/support/history/format-transactions.js';
 import type { History } from '../../../history/history.js';
+import { LOG_FORMATS } from '../../../history/logs/read-log.js';
 import { createLogSource } from '../../../history/logs/source.js';
-import { LOG_FORMATS } from './formats.js';
 
 // The same sessions must import identically from the Plume, AWDIT and dbcop formats.
 interface Operation {

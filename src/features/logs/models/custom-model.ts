@@ -7,20 +7,14 @@ import { requireObservation } from '../../../../checkers/more/linearizability/ob
 import { checkPartitions } from '../../../../checkers/more/linearizability/report-partitions.js';
 import type { TimedOp } from '../../../../checkers/more/linearizability/search.js';
 import { UsageError } from '../../../app/usage-error.js';
+import type { CustomModel } from '../../../app/user-model.js';
 import { type Call, callLogOf } from '../../../history/call-log.js';
 import type { History } from '../../../history/history.js';
 import { addIfAbsent, getOrCreate, groupByKey } from '../../../support/collections.js';
 import { fingerprintOf } from '../../../support/fingerprint.js';
 import { runUserCheck, userCallLimitSeconds } from '../../../support/user-code-guards.js';
 import { auditModel } from './audit-model.js';
-import {
-  abbreviateValue,
-  BrokenModelError,
-  type CustomModel,
-  type GuardedModel,
-  guardModel,
-  ProcessNeededError,
-} from './guard-model.js';
+import { abbreviateValue, BrokenModelError, type GuardedModel, guardModel, ProcessNeededError } from './guard-model.js';
 
 /**
  * Returns the linearizability checker for a user's model. `label` identifies the model in messages. If the model

@@ -3,9 +3,9 @@ import { PROGRAM_OPTIONS, VERDICT_OPTIONS, WHOLE_PROGRAM_OPTIONS } from '../../.
 import { parseRunRequest } from '../../../app/options/run-request.js';
 import { createHtmlWriter } from '../../../app/reports/html-file.js';
 import { writeOutputFile } from '../../../app/reports/output-paths.js';
-import { UsageError } from '../../../app/usage-error.js';
 import { SYSTEMS } from '../../../banks/registry.js';
 import type { AddCommand } from '../../../cli/command.js';
+import { setExtensibleAction } from '../../../cli/command-extension.js';
 import { type CliConsole, contextOf, layoutFor } from '../../../cli/console.js';
 import { addOptions, declareOption } from '../../../cli/flags/option-flags.js';
 import { isOnGithub, printGithubAnnotations } from '../../../cli/output/github-annotations.js';
@@ -19,8 +19,8 @@ import {
 import type { Scenario } from '../../../scenario/scenario.js';
 import { membersOf } from '../../clusters/members/section.js';
 import { outsideOf } from '../../clusters/outside/section.js';
-import { exploreWholeProgram, wantsWholeProgram } from '../../courses/inputs/program-scenario.js';
-import { addWorkersFlags, parseWorkersFlags, type WorkersFlags } from '../../workers/queue-flags.js';
+import { wantsWholeProgram } from '../../courses/inputs/program-options.js';
+import { exploreWholeProgram } from '../session/explore-program.js';
 import {
   type ExploreReport,
   formatExploreJson,
@@ -36,9 +36,7 @@ import { annotateExploration, renderExploreJunit } from './explore-ci.js';
 import { buildExploreOverview } from './explore-overview.js';
 import { createShrinkPrinter } from './shrink-printer.js';
 
-interface ExploreFlags extends WorkersFlags, Pick<ReportFlags, 'json' | 'html' | 'junit' | 'verbose'> {
-  shard?: string;
-  merge?: string[];
+export interface ExploreFlags extends Pick<ReportFlags, 'json' | 'html' | 'junit' | 'verbose'> {
   jobs?: string;
   generate?: boolean;
   program?: string;
@@ -70,14 +68,6 @@ export const addExploreCommand: AddCommand = (program, console, finish) => {
     ),
     'firstSeed',
     'for',
-    new Option(
-      '--shard <I/N>',
-      'run only part I of N of the seeds, and write the result to shard-I-of-N.json in --out',
-    ),
-    new Option(
-      '--merge <path...>',
-      'report the combined result of these shard files, or of those in these directories',
-    ),
     'jobs',
     declareOption('failFast', 'stop at the lowest seed that fails (the default for a system)'),
     declareOption(
@@ -103,9 +93,8 @@ export const addExploreCommand: AddCommand = (program, console, finish) => {
     new Option(...VERBOSE_OPTION),
     new Option(...JSON_OPTION),
   ]);
-  addOptions(addWorkersFlags(command), VERDICT_OPTIONS)
-    .addHelpText('after', HELP)
-    .action(async (file: string, flags: ExploreFlags) => finish(await exploreFile(file, flags, console)));
+  addOptions(command, VERDICT_OPTIONS).addHelpText('after', HELP);
+  setExtensibleAction(command, console, finish, ([file], flags: ExploreFlags) => exploreFile(file, flags, console));
 };
 
 const HELP = `
@@ -150,27 +139,28 @@ Exit codes: 0 as expected, 1 not as expected, 2 bad usage or scenario, 3 undecid
 130 interrupted.
 `;
 
-async function exploreFile(file: string, flags: ExploreFlags, console: CliConsole): Promise<number> {
+/** Returns the exit code. By default, the seeds run on this machine. */
+export async function exploreFile(
+  file: string,
+  flags: ExploreFlags,
+  console: CliConsole,
+  search?: ExploreHooks['search'],
+): Promise<number> {
   const isProgram = wantsWholeProgram(flags, ['input', 'sets']);
   const scenario = isProgram || flags.generate === true ? undefined : openExploredScenario(file);
   if (scenario !== undefined && Object.hasOwn(SYSTEMS, file))
     console.err(`Note: ${file} names one scenario. To generate scenarios for the system ${file}, add --generate.\n`);
-  validateWorkersFlag(flags);
-  const workers = parseWorkersFlags(flags, console);
   const request = await parseRunRequest({ ...flags, nats: flags.nats === true ? 'embedded' : flags.nats });
   const context = contextOf(console);
   const { print, layout } = textOutputOf(flags, console);
   const htmlWriter = createHtmlWriter(flags.html);
   const writeHtml = (report: ExploreReport): void =>
     htmlWriter.write({ isOverview: true, arrange: (saved, addPage) => buildExploreOverview(report, saved, addPage) });
-  const distribution = { shard: flags.shard, merge: flags.merge, workers };
   // A failure on one screen shows the shrunk run, so it is printed last. Any other report is printed as it grows.
   let isPrintedLast = false;
   const printPart = (text: string): void => (isPrintedLast ? undefined : print(text));
   const hooks: ExploreHooks = {
-    search: Object.values(distribution).some((value) => value !== undefined)
-      ? (await import('../../workers/executors/distribute-search.js')).createDistributedSearch(distribution, context)
-      : undefined,
+    search,
     onSaved: htmlWriter.add,
     onExplored(report) {
       const { stop, tally } = report.exploration;
@@ -201,15 +191,6 @@ async function exploreFile(file: string, flags: ExploreFlags, console: CliConsol
   if (isOnGithub(console)) printGithubAnnotations(annotateExploration(report), request.out, console);
   if (error !== undefined) throw error;
   return code;
-}
-
-/** Throws UsageError if `--workers` comes with a flag that would have no effect. */
-function validateWorkersFlag({ workers, nats, jobs, merge }: ExploreFlags): void {
-  if (workers === undefined) return;
-  if (nats !== undefined)
-    throw new UsageError('--workers cannot be combined with --nats, because workers only simulate.');
-  if (jobs !== undefined) throw new UsageError('--jobs has no effect with --workers. Pass it to "touchstone worker".');
-  if (merge !== undefined) throw new UsageError('--workers cannot be combined with --merge, which runs no seeds.');
 }
 
 const UNDISTURBED_NOTE = `Note: this scenario has neither network delays nor faults, so replicas hardly lag and most bugs stay hidden.

@@ -17,6 +17,7 @@ import { type CliConsole, contextOf } from '../../../cli/console.js';
 import { addOptions, declareOption } from '../../../cli/flags/option-flags.js';
 import { addReportFlags, openReports, type ReportFlags } from '../../../cli/output/report-files.js';
 import { parseHistory } from '../../../history/io/read.js';
+import { tryDetectLogFormat } from '../../../history/logs/read-log.js';
 import { openLogSource } from '../../../history/logs/source.js';
 import { isFromOtherRelease } from '../../../history/revision.js';
 import { escapeTerminal } from '../../../report/escape.js';
@@ -27,7 +28,6 @@ import { withActivity } from '../../../support/activity.js';
 import { listPlaceholders } from '../../../support/secret-placeholders.js';
 import { type InspectionFlags, inspectRun } from '../../clusters/setup/inspect-run.js';
 import { noSocketsError } from '../../clusters/setup/pcap-option.js';
-import { tryDetectLogFormat } from '../../logs/formats/formats.js';
 import { type ReplayResult, replayRecordedRun } from '../replay/replay.js';
 import type { ReplayDifference } from '../replay/replay-nodes.js';
 import {

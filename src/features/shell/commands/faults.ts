@@ -1,7 +1,7 @@
 import { parseMapFlag } from '../../../app/options/deployment-settings.js';
+import { parseDurationFlag } from '../../../app/options/numbers.js';
 import { UsageError } from '../../../app/usage-error.js';
 import { type SystemTraits, traitsOf } from '../../../history/traits.js';
-import { parseDurationFlag } from '../../bench/run/bench-flags.js';
 import type { StartedFault } from '../prompt/deployment.js';
 import type { ShellSession } from '../prompt/session.js';
 import { type NamedNodes, parseNodeArguments, parsePartitionArguments } from './node-arguments.js';

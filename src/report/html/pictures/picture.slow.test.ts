@@ -6,7 +6,7 @@ import { runChecker } from '../../../../checkers/core/run-checker.js';
 import { moneyConservation } from '../../../../checkers/money-conservation/checker.js';
 import { linearizability } from '../../../../checkers/more/linearizability/checker.js';
 import { serializability } from '../../../../checkers/serializability/checker.js';
-import { readLog } from '../../../features/logs/formats/formats.js';
+import { readLog } from '../../../history/logs/read-log.js';
 import { RECORDED_SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
 import { runInSimulation } from '../../../run/simulate.js';
 import { parseScenario } from '../../../scenario/parse.js';

@@ -1,7 +1,7 @@
+import { detectLogFormat, LOG_FORMATS } from '../../../../history/logs/read-log.js';
 import { createLogSource } from '../../../../history/logs/source.js';
 import { OBJECT_OP, objectLogOf } from '../../../../history/object-log.js';
 import { formatToken } from '../../../../history/transactions/tokens.js';
-import { detectLogFormat, LOG_FORMATS } from '../formats.js';
 
 /** Imports a log and returns each operation as [key, operation, value, new value?, 'open'?]. */
 function readObjectOperations(text: string, name = 'log.edn'): unknown[] {

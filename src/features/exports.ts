@@ -1,0 +1,14 @@
+/** The features' part of the public API. Other projects depend on these names. */
+export { type BenchResult, bench } from './bench/api.js';
+export type { BenchmarkFigures } from './bench/report/figures.js';
+export { planReshardingChecked as planResharding } from './bench/reshard/api.js';
+export type {
+  Adapter,
+  AdapterCluster as Cluster,
+  AdapterMember as Member,
+  AdapterRequest,
+  AdapterRoute,
+  MemberConsole,
+} from './clusters/adapter/adapter.js';
+export { type ExploredViolation, type ExploreResult, exploreSeeds as explore } from './search/api.js';
+export { whyNoSimulator } from './simulators/native/availability.js';
