@@ -1,6 +1,7 @@
 import { concludeRun } from '../../checkers/core/obligations/conclude.js';
 import { runSelectedChecks } from '../../src/app/history-report.js';
 import { SYSTEMS } from '../../src/banks/registry.js';
+import { courseOf } from '../../src/features/courses/banks/courses.js';
 import { parseSnapshotScript } from '../../src/features/courses/banks/snapshot-bank/script.js';
 import { assignmentInputToScenario, assignmentOutputLines } from '../../src/features/courses/inputs/input-scenario.js';
 import { createSeedTally, type SeedTally } from '../../src/features/search/explore/tally.js';
@@ -21,7 +22,9 @@ const MONEY_MOVED = 'snapshots, money moved';
 
 /** Simulates an assignment input and returns the assignment output. */
 export function simulateAssignmentOutput(system: string, input: string, seed: number): string {
-  const { readInput, configure, createPrinter } = SYSTEMS[system]!;
+  const { configure } = SYSTEMS[system]!;
+  const readInput = courseOf(SYSTEMS[system]!)?.readInput;
+  const createPrinter = courseOf(SYSTEMS[system]!)?.createPrinter;
   const lines = readInput!(input, 'input').flatMap((part) => {
     const document = JSON.stringify(assignmentInputToScenario(system, part, 'input'));
     const scenario = withSeed(parseScenario(document, 'input', RECORDED_SCENARIO_CONTEXT), seed);
@@ -41,7 +44,11 @@ export function checkAssignmentOutput(
 ): { verdict: string; because: string } {
   const ruledOut: { pass?: string; fail?: string } = {};
   const warn = (text: string, rulesOut?: 'pass' | 'fail') => void (rulesOut && (ruledOut[rulesOut] ??= text));
-  const lines = SYSTEMS[system]!.readOutput!({ file: 'input', text: input }, [{ file: 'output', text: output }], warn);
+  const lines = courseOf(SYSTEMS[system]!)!.readOutput(
+    { file: 'input', text: input },
+    [{ file: 'output', text: output }],
+    warn,
+  );
   const history = parseHistory(Buffer.from(lines.join('\n')), 'output');
   setRuledOutVerdicts(history, ruledOut);
   return concludeRun(runSelectedChecks(history, {}), history.header.checks, history);

@@ -4,6 +4,7 @@ import type { Command } from 'commander';
 import { CHECKERS } from '../../checkers/registry.js';
 import { SYSTEMS } from '../../src/banks/registry.js';
 import { createFullProgram } from '../../src/cli/program.js';
+import { courseOf } from '../../src/features/courses/banks/courses.js';
 import { JUDGMENTS } from '../../src/features/services/compare/judgments/table.js';
 import { FAULTS } from '../../src/run/faults/registry.js';
 import { SCENARIO_CONTEXT } from '../../src/run/open-scenario.js';
@@ -124,7 +125,9 @@ function createSectionTables(headings: readonly string[]): (section: string, row
 
 function assignmentCommandsPage(): string[] {
   const formatCommands = createSectionTables(['Command', 'Example', 'Description']);
-  const sections = Object.values(SYSTEMS).flatMap(({ name, prompt }) => {
+  const sections = Object.values(SYSTEMS).flatMap((system) => {
+    const { name } = system;
+    const prompt = courseOf(system)?.prompt;
     if (prompt === undefined) return [];
     const rows = prompt.commands.map(({ usage, aliases = [], description, example }) => [
       inlineCode(usage),

@@ -1,11 +1,3 @@
-import { createMemberBranchBank } from '../../features/clusters/banks/branch-bank.js';
-import { adaptBankToMembers } from '../../features/clusters/banks/common/variant.js';
-import { readBranchInput } from '../../features/courses/banks/branch-bank/input.js';
-import { readBranchOutput } from '../../features/courses/banks/branch-bank/output.js';
-import { BRANCH_PATTERN_KINDS } from '../../features/courses/banks/branch-bank/pattern-kinds.js';
-import { createBranchPrinter } from '../../features/courses/banks/branch-bank/printer.js';
-import { BRANCH_PROMPT } from '../../features/courses/banks/branch-bank/prompt.js';
-import { createPatternCompiler } from '../../features/courses/banks/common/output-patterns.js';
 import { withEdgeSetups } from '../common/edge-setups.js';
 import { createCourseStarter } from '../common/starter.js';
 import type { Bank } from '../system/bank.js';
@@ -40,11 +32,5 @@ export const branchBank: Bank<BranchConfig> = {
     [{ nodes: 1 }, { nodes: 2, config: { initialBalance: 0 } }, { nodes: 11 }],
   ),
   standardMix: { read: 'query', others: { deposit: 1, withdraw: 1 } },
-  readInput: (text, file) => [readBranchInput(text, file)],
-  prompt: BRANCH_PROMPT,
-  createPrinter: createBranchPrinter,
-  readOutput: readBranchOutput,
-  compilePatterns: createPatternCompiler(BRANCH_PATTERN_KINDS),
-  forMembers: (members) => adaptBankToMembers(branchBank, members, createMemberBranchBank),
   starter: createCourseStarter('branch-bank', '{deposit: 3, withdraw: 2, query: 2}'),
 };

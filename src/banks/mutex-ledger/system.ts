@@ -1,11 +1,3 @@
-import { adaptBankToMembers } from '../../features/clusters/banks/common/variant.js';
-import { createMemberLedger } from '../../features/clusters/banks/mutex-ledger.js';
-import { createPatternCompiler } from '../../features/courses/banks/common/output-patterns.js';
-import { PLAIN_PATTERN_KINDS } from '../../features/courses/banks/common/pattern-kinds.js';
-import { readLedgerInput } from '../../features/courses/banks/mutex-ledger/input.js';
-import { readLedgerOutput } from '../../features/courses/banks/mutex-ledger/output.js';
-import { createLedgerPrinter } from '../../features/courses/banks/mutex-ledger/printer.js';
-import { LEDGER_PROMPT } from '../../features/courses/banks/mutex-ledger/prompt.js';
 import { withEdgeSetups } from '../common/edge-setups.js';
 import { createCourseStarter } from '../common/starter.js';
 import type { Bank } from '../system/bank.js';
@@ -42,12 +34,6 @@ export const mutexLedger: Bank<LedgerConfig> = {
     [{ nodes: 11 }],
   ),
   standardMix: { read: 'balance', others: { transfer: 1 } },
-  readInput: (text, file, settings) => [readLedgerInput(text, file, settings)],
-  prompt: LEDGER_PROMPT,
-  createPrinter: createLedgerPrinter,
-  readOutput: readLedgerOutput,
-  compilePatterns: createPatternCompiler(PLAIN_PATTERN_KINDS),
-  forMembers: (members) => adaptBankToMembers(mutexLedger, members, createMemberLedger),
   definesSections: ['hashChain'],
   starter: createCourseStarter('mutex-ledger', '{transfer: 3, balance: 1}'),
 };

@@ -1,7 +1,3 @@
-import { adaptBankToMembers } from '../../features/clusters/banks/common/variant.js';
-import { createMemberShardedBank } from '../../features/clusters/banks/sharded.js';
-import type { AssignmentVariant } from '../../features/courses/banks/sharded/input.js';
-import { createClusterPrinter } from '../../features/courses/banks/sharded/printer.js';
 import { type ClusterBankConfig, createClusterSetups } from '../common/cluster/config.js';
 import { CLUSTER_BANK_BUGS } from '../common/cluster/mutants/catalog.js';
 import { createClusterFields } from '../common/cluster/system-fields.js';
@@ -16,23 +12,9 @@ import { program } from './node.js';
 import { PAXOS_BANK_OPERATIONS } from './operations.js';
 import { PAXOS_BANK_PEERS } from './peers.js';
 
-const ASSIGNMENT: AssignmentVariant = {
-  items: 9000,
-  resetsBetweenSets: true,
-  canReshard: true,
-  reads: {
-    // A plain read in an assignment input must reflect all completed transfers, including cross-cluster ones.
-    leader: 'balance-linearizable',
-    linearizable: 'balance-linearizable',
-    eventual: 'balance-eventual',
-    'own-writes': 'balance-own-writes',
-  },
-  prints: ['PrintDB', 'PrintView', 'Performance'],
-};
-
 /** Each cluster replicates a range of the accounts with Multi-Paxos. Cross-cluster transfers use two-phase commit. */
 export const paxosBank: Bank<ClusterBankConfig> = {
-  ...createClusterFields('paxos-bank', ASSIGNMENT),
+  ...createClusterFields('paxos-bank'),
   says: 'clusters replicate accounts with Multi-Paxos and run two-phase commit for transfers between them',
   configSchema: PAXOS_BANK_CONFIG_SCHEMA,
   program,
@@ -54,8 +36,6 @@ export const paxosBank: Bank<ClusterBankConfig> = {
       anyNode: true,
     },
   ],
-  createPrinter: createClusterPrinter('n'),
   createResharder,
-  forMembers: (members) => adaptBankToMembers(paxosBank, members, createMemberShardedBank),
   definesSections: ['postings'],
 };

@@ -1,7 +1,3 @@
-import { adaptBankToMembers } from '../../features/clusters/banks/common/variant.js';
-import { createMemberShardedBank } from '../../features/clusters/banks/sharded.js';
-import type { AssignmentVariant } from '../../features/courses/banks/sharded/input.js';
-import { createClusterPrinter } from '../../features/courses/banks/sharded/printer.js';
 import { CLUSTER_BANK_CONFIG_SCHEMA, type ClusterBankConfig, createClusterSetups } from '../common/cluster/config.js';
 import { createClusterFields } from '../common/cluster/system-fields.js';
 import type { Bank } from '../system/bank.js';
@@ -12,18 +8,9 @@ import { SHARD_BANK_COMMIT_BUGS } from './mutants/two-phase-commit.js';
 import { program } from './node.js';
 import { SHARD_BANK_OPERATIONS } from './operations.js';
 
-const ASSIGNMENT: AssignmentVariant = {
-  items: 3000,
-  resetsBetweenSets: false,
-  canReshard: false,
-  reads: { leader: 'balance', linearizable: 'balance', eventual: 'balance-copy', 'own-writes': 'balance' },
-  via: 'via',
-  prints: ['PrintDB', 'PrintDatastore', 'Performance'],
-};
-
 /** Each cluster replicates a range of the accounts with Paxos. Clients coordinate cross-cluster transfers. */
 export const shardBank: Bank<ClusterBankConfig> = {
-  ...createClusterFields('shard-bank', ASSIGNMENT),
+  ...createClusterFields('shard-bank'),
   says: 'clusters replicate accounts with Paxos, and clients coordinate two-phase commit for transfers between them',
   configSchema: CLUSTER_BANK_CONFIG_SCHEMA,
   program,
@@ -31,6 +18,4 @@ export const shardBank: Bank<ClusterBankConfig> = {
   peers: { sparse: createSparsePeer(program) },
   operations: SHARD_BANK_OPERATIONS,
   searchSetups: createClusterSetups({ transfer: 6, balance: 2, 'balance-copy': 1 }),
-  createPrinter: createClusterPrinter('S'),
-  forMembers: (members) => adaptBankToMembers(shardBank, members, createMemberShardedBank),
 };

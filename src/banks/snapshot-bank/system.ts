@@ -1,12 +1,3 @@
-import { adaptBankToMembers } from '../../features/clusters/banks/common/variant.js';
-import { createMemberSnapshotBank } from '../../features/clusters/banks/snapshot-bank.js';
-import { createPatternCompiler } from '../../features/courses/banks/common/output-patterns.js';
-import { readSnapshotInput, withoutLastCreations } from '../../features/courses/banks/snapshot-bank/input.js';
-import { SNAPSHOT_INPUT_GENERATOR } from '../../features/courses/banks/snapshot-bank/input-generator.js';
-import { readSnapshotOutput } from '../../features/courses/banks/snapshot-bank/output.js';
-import { SNAPSHOT_PATTERN_KINDS } from '../../features/courses/banks/snapshot-bank/pattern-kinds.js';
-import { createSnapshotPrinter } from '../../features/courses/banks/snapshot-bank/printer.js';
-import { SNAPSHOT_PROMPT } from '../../features/courses/banks/snapshot-bank/prompt.js';
 import { withEdgeSetups } from '../common/edge-setups.js';
 import { createCourseStarter } from '../common/starter.js';
 import type { Bank } from '../system/bank.js';
@@ -54,14 +45,6 @@ export const snapshotBank: Bank<SnapshotBankConfig> = {
     [{ nodes: 1, mix: { snapshot: 1, collect: 1, balance: 1 } }, { nodes: 2 }, { nodes: 11 }],
   ),
   standardMix: { read: 'balance', others: { send: 18, snapshot: 1, collect: 1 } },
-  readInput: (text, file) => [readSnapshotInput(text, file)],
-  inputGenerator: SNAPSHOT_INPUT_GENERATOR,
-  prompt: SNAPSHOT_PROMPT,
-  createPrinter: createSnapshotPrinter,
-  readOutput: readSnapshotOutput,
-  compilePatterns: createPatternCompiler(SNAPSHOT_PATTERN_KINDS),
-  withoutOpenEnd: withoutLastCreations,
-  forMembers: (members) => adaptBankToMembers(snapshotBank, members, createMemberSnapshotBank),
   definesSections: ['transit', 'snapshots'],
   starter: createCourseStarter('snapshot-bank', '{send: 8, snapshot: 1, collect: 1, balance: 1}'),
 };

@@ -1,11 +1,8 @@
-import type { MembersSection } from '../../features/clusters/adapter/api/members.js';
 import type { System } from './system.js';
 
 /** A built-in bank. It has a folder of its name in src/banks, specs, scenarios and examples. */
 export interface Bank<Config> extends System<Config> {
   starter: BankStarter;
-  /** Returns what a system file with `members` extends, if that is not the bank itself. */
-  forMembers?(members: MembersSection): System;
   /** The sections of a system file whose events and messages must have the fields that this bank's spec gives them. */
   definesSections?: readonly string[];
 }

@@ -1,14 +1,4 @@
 import type { CustomChecker } from '../../../checkers/core/custom-checker.js';
-import type {
-  AssignmentCommand,
-  AssignmentFile,
-  AssignmentInput,
-  AssignmentPrinter,
-  InputGenerator,
-  InputSettings,
-  OutputWarning,
-} from '../../features/courses/course/assignment.js';
-import type { Prompt } from '../../features/courses/course/prompt.js';
 import type { Group, Header, SystemSpec } from '../../history/header.js';
 import type { NodeProgram } from '../../hosts/node-api/program.js';
 import type { ClientOperation } from '../../run/clients/operation.js';
@@ -92,35 +82,6 @@ export interface System<Config = Record<string, unknown>> {
   standardMix?: { read: string; others: Record<string, number> };
   /** Executes a scenario's `move` and `reshard`. Without it, a scenario that has them is invalid. */
   createResharder?(ports: ResharderPorts): Resharder;
-  /**
-   * Parses an assignment input file. Each returned part is a separate run from the initial state. Throws
-   * AssignmentInputError. Absent if the system has no input format.
-   */
-  readInput?(text: string, file: string, settings?: InputSettings): AssignmentInput[];
-  /** For an input that is still being written: drops the last commands if they depend on what follows. */
-  withoutOpenEnd?(commands: AssignmentCommand[]): AssignmentCommand[];
-  /** The inputs for a whole program, if the user gives none. */
-  inputGenerator?: InputGenerator;
-  /** The assignment's commands at a prompt. They go through the same parser as its input files. */
-  prompt?: Prompt;
-  /** Creates the printer for assignment output. Absent if the system has no output format. */
-  createPrinter?(config: Config, nodes: readonly string[], host?: Header['host']): AssignmentPrinter;
-  /**
-   * Converts the output of a user's program for an assignment input to the lines of an unsealed history, header first. The
-   * history contains only what is visible from outside. Deviations from the assignment's format become `misprint` events,
-   * `warn` is called for ignored content, and `onCompared` with the number of printed values that the history contains,
-   * the lines of a draft pattern file, and quotes of the lines in doubt. If a result that the input requires was not found,
-   * the verdict is unknown. Throws AssignmentInputError if the output cannot be parsed at all.
-   */
-  readOutput?(
-    input: AssignmentFile,
-    outputs: readonly AssignmentFile[],
-    warn?: OutputWarning,
-    onCompared?: (values: number, draft?: readonly string[], doubtfulLines?: readonly string[]) => void,
-    settings?: InputSettings,
-  ): string[];
-  /** Parses pattern files, and returns what rewrites an output for `readOutput`. Throws OutputPatternError. */
-  compilePatterns?(files: readonly AssignmentFile[]): (output: AssignmentFile) => string;
 }
 
 /** A cluster and the kind of load that suits it. Few accounts and low thresholds make a short run reach more of a node's code. */

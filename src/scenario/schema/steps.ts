@@ -47,11 +47,7 @@ const requirement: GrammarSchema = {
 };
 
 /** Returns the schema of a step in which one client runs one operation. */
-// biome-ignore lint/suspicious/noExplicitAny: the configuration type differs per system.
-export function operationStep(
-  system: System<any> | undefined,
-  more: Record<string, GrammarSchema> = {},
-): GrammarSchema {
+export function operationStep(system: System | undefined, more: Record<string, GrammarSchema> = {}): GrammarSchema {
   const isGrouped = system?.groups !== undefined;
   return recordSchema(
     {

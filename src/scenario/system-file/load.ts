@@ -1,4 +1,4 @@
-import { BANK_SYSTEMS, SYSTEMS } from '../../banks/registry.js';
+import { SYSTEMS } from '../../banks/registry.js';
 import type { System } from '../../banks/system/system.js';
 import {
   clusterOf,
@@ -6,6 +6,7 @@ import {
   type SetupPlace,
   type SetupProblem,
 } from '../../features/clusters/adapter/api/members.js';
+import { adaptToMembers } from '../../features/clusters/banks/variants.js';
 import { expandGroupFiles, type VersionReader } from '../../features/clusters/definition/group-files.js';
 import { expandEnvFiles, expandEnvReferences } from '../../features/services/definition/env-files.js';
 import type { ScenarioRegistries } from '../registries.js';
@@ -61,7 +62,7 @@ export function loadSystemFile(
   if (document.members && listMemberGroups(document.members).some(({ group }) => group.command === undefined))
     source.throwIfInvalid();
   const base = document.extends === undefined ? undefined : systems[document.extends];
-  const variant = base && document.members && BANK_SYSTEMS[base.name]?.forMembers?.(document.members);
+  const variant = base && document.members && adaptToMembers(base, document.members);
   const system = compileSystem(source, withServiceFaults(document), variant ?? base);
   // Checking a history needs no program, so these alone are errors only when a run is planned.
   if (source.hasErrors() && clusterOf(system) !== undefined)

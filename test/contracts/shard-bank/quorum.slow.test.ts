@@ -1,4 +1,5 @@
 import { shardBank } from '../../../src/banks/shard-bank/system.js';
+import { courseOf } from '../../../src/features/courses/banks/courses.js';
 import {
   assignmentInputToScenario,
   assignmentOutputLines,
@@ -10,11 +11,15 @@ import { checkAssignmentOutput } from '../../campaigns/outputs.js';
 
 /** Runs an assignment input and checks its output. Returns the lines that show transfers and changed balances. */
 function runInput(...rows: string[]): string[] {
-  const input = shardBank.readInput!(rows.join('\n'), 'input.csv')[0]!;
+  const input = courseOf(shardBank)!.readInput(rows.join('\n'), 'input.csv')[0]!;
   const document = JSON.stringify(assignmentInputToScenario('shard-bank', input, 'input.csv'));
   const { log, stepRows, verdict } = checkInSimulation(parseScenario(document, 'input.csv', RECORDED_SCENARIO_CONTEXT));
   expect(verdict.verdict).toBe('pass');
-  const printer = shardBank.createPrinter!(shardBank.configure(input.config, input.nodes), input.nodes, 'sim');
+  const printer = courseOf(shardBank)!.createPrinter(
+    { ...shardBank.configure(input.config, input.nodes) },
+    input.nodes,
+    'sim',
+  );
   const lines = [...assignmentOutputLines(input, printer, log!, stepRows)];
   expect(checkAssignmentOutput('shard-bank', rows.join('\n'), lines.join('\n'))).toMatchObject({ verdict: 'pass' });
   return lines.filter((line) => /→|^ {2}Node \d: \d/.test(line));

@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SYSTEMS } from '../../../src/banks/registry.js';
+import { courseOf } from '../../../src/features/courses/banks/courses.js';
 import type { NodeCounters } from '../../../src/features/courses/counters/node-counters.js';
 import { discardPooledProcesses } from '../../../src/features/simulators/lockstep/pool.js';
 import { runCli } from '../../support/cli/run-cli.js';
@@ -105,6 +106,6 @@ test.each([
   const withoutCounters = text.replace(/^ {2}Counter .*?^ {2}n\/a:[^\n]*/gms, (table) => table.replace(/./g, ''));
   expect(withoutCounters).not.toBe(text);
   const input = { file: 'input.csv', text: readFileSync(file.replace(/out$/, 'csv'), 'utf8') };
-  const read = (output: string) => SYSTEMS[system]!.readOutput!(input, [{ file, text: output }]);
+  const read = (output: string) => courseOf(SYSTEMS[system]!)!.readOutput(input, [{ file, text: output }]);
   expect(read(text)).toEqual(read(withoutCounters));
 });

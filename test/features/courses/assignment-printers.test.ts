@@ -1,4 +1,5 @@
 import { SYSTEMS } from '../../../src/banks/registry.js';
+import { courseOf } from '../../../src/features/courses/banks/courses.js';
 
 /** The print commands of each system. */
 const PRINT_COMMANDS: Record<string, string[]> = {
@@ -9,14 +10,14 @@ const PRINT_COMMANDS: Record<string, string[]> = {
   'snapshot-bank': ['snapshot'],
 };
 
-test.each(Object.values(SYSTEMS).filter(({ createPrinter }) => createPrinter !== undefined))(
+test.each(Object.values(SYSTEMS).filter((one) => courseOf(one) !== undefined))(
   '$name: the printer tolerates events and replies with missing fields, which user nodes may send',
   (system) => {
     const nodes = ['n1', 'n2'];
     for (const command of PRINT_COMMANDS[system.name]!) {
       const original = { phase: 2, customers: [1], branches: [1, 2] };
       const config = system.configure(system.name === 'branch-bank' ? { original } : {}, nodes);
-      const printer = system.createPrinter!(config, nodes);
+      const printer = courseOf(system)!.createPrinter(config, nodes);
       printer.onStart();
       for (const k of Object.keys(system.spec.events)) {
         for (const body of ['{}', '{"channels":[null]}'])

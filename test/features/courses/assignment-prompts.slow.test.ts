@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SYSTEMS } from '../../../src/banks/registry.js';
+import { courseOf } from '../../../src/features/courses/banks/courses.js';
 import { formatPromptError } from '../../../src/features/courses/command/prompt-error.js';
 import { AssignmentInputError, type DeploymentSetup } from '../../../src/features/courses/course/assignment.js';
 import type { PromptAction } from '../../../src/features/courses/course/prompt.js';
@@ -24,7 +25,7 @@ async function perform(name: string, actions: readonly PromptAction[]): Promise<
   const lines: string[] = [];
   async function start({ nodes, config }: DeploymentSetup) {
     const scenario = parseLiveScenario({ scenario: name, system: name, nodes: { count: nodes.length }, config }, name);
-    const output = createCommandOutput(nodes, system.createPrinter!(scenario.config, nodes, 'sim'));
+    const output = createCommandOutput(nodes, courseOf(system)!.createPrinter(scenario.config, nodes, 'sim'));
     return {
       nodes,
       output,
@@ -52,18 +53,18 @@ async function perform(name: string, actions: readonly PromptAction[]): Promise<
 
 /** Returns the examples that work on the default cluster. */
 function examplesOf(name: string): string[] {
-  const examples = SYSTEMS[name]!.prompt!.commands.map(({ example }) => example);
+  const examples = courseOf(SYSTEMS[name]!)!.prompt.commands.map(({ example }) => example);
   return examples.filter((example) => !/^(StartMaster|CreateNode)/.test(example));
 }
 
 /** The final reads of paxos-bank's 9,000 accounts would take most of the time. */
 function firstDeploymentOf(name: string): DeploymentSetup {
-  const { defaultDeployment } = SYSTEMS[name]!.prompt!;
+  const { defaultDeployment } = courseOf(SYSTEMS[name]!)!.prompt;
   return name === 'paxos-bank' ? { ...defaultDeployment, config: { items: 600 } } : defaultDeployment;
 }
 
 function openReader(name: string) {
-  return SYSTEMS[name]!.prompt!.open(firstDeploymentOf(name));
+  return courseOf(SYSTEMS[name]!)!.prompt.open(firstDeploymentOf(name));
 }
 
 function type(name: string, lines: readonly string[]): Promise<string[]> {
@@ -74,7 +75,7 @@ function type(name: string, lines: readonly string[]): Promise<string[]> {
   );
 }
 
-describe.each(Object.keys(SYSTEMS).filter((name) => SYSTEMS[name]!.prompt !== undefined))('%s', (name) => {
+describe.each(Object.keys(SYSTEMS).filter((name) => courseOf(SYSTEMS[name]!)?.prompt !== undefined))('%s', (name) => {
   test("the commands' examples parse in order, in any case", () => {
     const upper = openReader(name);
     const lower = openReader(name);
@@ -84,7 +85,7 @@ describe.each(Object.keys(SYSTEMS).filter((name) => SYSTEMS[name]!.prompt !== un
 
   const inputs = readdirSync(goldenFolder(name)).filter((file) => !file.endsWith('.out'));
   test.each(inputs)('loading %s prints the same as running the file', async (file) => {
-    const prompt = SYSTEMS[name]!.prompt!;
+    const prompt = courseOf(SYSTEMS[name]!)!.prompt;
     const actions = prompt
       .open(prompt.defaultDeployment)
       .load(readGolden(name, file), file)
@@ -92,7 +93,7 @@ describe.each(Object.keys(SYSTEMS).filter((name) => SYSTEMS[name]!.prompt !== un
     // The counters per node, which are indented, depend on the timing of heartbeats.
     const comparable = (lines: string[]) => lines.filter((line) => !/^ {2}(?!Node|ballot)|^$/.test(line));
     const { nodes, config } = actions[0]!.restart!;
-    const start = SYSTEMS[name]!.createPrinter!(SYSTEMS[name]!.configure(config, nodes), nodes).onStart();
+    const start = courseOf(SYSTEMS[name]!)!.createPrinter(SYSTEMS[name]!.configure(config, nodes), nodes).onStart();
     expect(comparable([...start, ...(await perform(name, actions))])).toEqual(
       comparable(readGoldenOutput(name, file).split('\n')),
     );
@@ -177,7 +178,7 @@ test.each([
   ['branch-bank', 'deposit 5 at 9 as 4', 'there is no branch 9: the branches are 1, 2, 3'],
   ['branch-bank', 'deposit 1.5', 'invalid amount "1.5": expected an integer'],
 ])('%s rejects "%s" and stays as it was', (name, line, message) => {
-  const prompt = SYSTEMS[name]!.prompt!;
+  const prompt = courseOf(SYSTEMS[name]!)!.prompt;
   const reader = openReader(name);
   const untouched = openReader(name);
   expect(() => {

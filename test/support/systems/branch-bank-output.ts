@@ -1,6 +1,7 @@
 import { concludeRun } from '../../../checkers/core/obligations/conclude.js';
 import { runCheckers } from '../../../checkers/core/run-checkers.js';
 import { branchBank } from '../../../src/banks/branch-bank/system.js';
+import { courseOf } from '../../../src/features/courses/banks/courses.js';
 import { parseHistory } from '../../../src/history/io/read.js';
 
 /** Checks an output against an input. Returns the verdict and all violations. */
@@ -11,7 +12,7 @@ export function checkBranchOutput(input: unknown[], output: unknown[]) {
 
 /** Like `checkBranchOutput`, but also returns each checker's verdict. */
 export function checkBranchOutputByChecker(input: unknown[], output: unknown[]) {
-  const lines = branchBank.readOutput!({ file: 'input.json', text: JSON.stringify(input) }, [
+  const lines = courseOf(branchBank)!.readOutput({ file: 'input.json', text: JSON.stringify(input) }, [
     { file: 'output.json', text: JSON.stringify(output) },
   ]);
   const history = parseHistory(Buffer.from(lines.join('\n')), 'output.json');

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import type { System } from '../../../src/banks/system/system.js';
+import { courseOf } from '../../../src/features/courses/banks/courses.js';
 import {
   assignmentInputToScenario,
   assignmentOutputLines,
@@ -167,17 +168,23 @@ export function testSystem(system: System<any>, mutantsByScenario: MutantsByScen
     });
   });
 
-  (system.readInput ? describe : skipSuite)('assignment output', () => {
+  (courseOf(system)?.readInput ? describe : skipSuite)('assignment output', () => {
     const inputs = readdirSync(golden).filter((file) => !file.endsWith('.out'));
     test.each(inputs)('%s produces its golden output', (file) => {
-      const lines = system.readInput!(readFileSync(join(golden, file), 'utf8'), file).flatMap((input) => {
-        const document = JSON.stringify(assignmentInputToScenario(system.name, input, file));
-        const scenario = parseScenario(document, file, RECORDED_SCENARIO_CONTEXT);
-        const { log, stepRows, verdict } = checkInSimulation(scenario);
-        const printer = system.createPrinter!(system.configure(input.config, input.nodes), input.nodes, 'sim');
-        expect(verdict.verdict).toBe('pass');
-        return [...assignmentOutputLines(input, printer, log!, stepRows)];
-      });
+      const lines = courseOf(system)!
+        .readInput(readFileSync(join(golden, file), 'utf8'), file)
+        .flatMap((input) => {
+          const document = JSON.stringify(assignmentInputToScenario(system.name, input, file));
+          const scenario = parseScenario(document, file, RECORDED_SCENARIO_CONTEXT);
+          const { log, stepRows, verdict } = checkInSimulation(scenario);
+          const printer = courseOf(system)!.createPrinter(
+            system.configure(input.config, input.nodes),
+            input.nodes,
+            'sim',
+          );
+          expect(verdict.verdict).toBe('pass');
+          return [...assignmentOutputLines(input, printer, log!, stepRows)];
+        });
       expectGolden(join(golden, file.replace(/\.\w+$/, '.out')), `${lines.join('\n')}\n`);
     });
   });

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { System } from '../../../banks/system/system.js';
+import { courseOf } from '../banks/courses.js';
 import {
   type AssignmentCommand,
   type AssignmentInput,
@@ -10,7 +11,7 @@ import { STANDARD_INPUT } from '../inputs/read-text.js';
 
 /** Interprets the beginning of an assignment input with the parser for whole files, so that both mean the same. */
 
-type InputSystem = Pick<System, 'readInput' | 'withoutOpenEnd' | 'prompt' | 'groups'>;
+type InputSystem = Pick<System, 'specifications' | 'groups'>;
 
 export interface PartialInput {
   /** The parts so far, without the commands that depend on what follows. */
@@ -28,17 +29,19 @@ export function readPartialInput(
 ): PartialInput {
   const isComplete = hasEnded || endsWithExit(system, text);
   try {
-    const parts = system.readInput!(text, STANDARD_INPUT, settings);
-    if (isComplete || system.withoutOpenEnd === undefined) return { parts, isComplete };
+    const { readInput, withoutOpenEnd } = courseOf(system)!;
+    const parts = readInput(text, STANDARD_INPUT, settings);
+    if (isComplete || withoutOpenEnd === undefined) return { parts, isComplete };
     const last = parts.pop()!;
-    return { parts: [...parts, { ...last, commands: system.withoutOpenEnd(last.commands) }], isComplete };
+    return { parts: [...parts, { ...last, commands: withoutOpenEnd(last.commands) }], isComplete };
   } catch (error) {
     if (isComplete || !(error instanceof AssignmentInputError) || !mayBecomeValid(system, text, error)) throw error;
     return { parts: [], isComplete };
   }
 }
 
-function endsWithExit({ prompt }: InputSystem, text: string): boolean {
+function endsWithExit(system: InputSystem, text: string): boolean {
+  const prompt = courseOf(system)?.prompt;
   const line = text.trimEnd().split('\n').at(-1)!;
   try {
     return prompt?.open(prompt.defaultDeployment).parse(line).isEnd === true;
@@ -61,7 +64,7 @@ const MAX_TITLE_LINES = 5;
 
 function messageForEmptyInput(system: InputSystem): string | undefined {
   try {
-    system.readInput!('', STANDARD_INPUT);
+    courseOf(system)!.readInput('', STANDARD_INPUT);
     return undefined;
   } catch (error) {
     return (error as Error).message;

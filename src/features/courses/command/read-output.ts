@@ -1,6 +1,7 @@
 import { UsageError, unknownValueError } from '../../../app/usage-error.js';
 import { SYSTEMS } from '../../../banks/registry.js';
 import type { History } from '../../../history/history.js';
+import { courseOf } from '../banks/courses.js';
 import { formatInputSettings, type InputSettingFlags, parseInputSettings } from '../inputs/input-settings.js';
 import { readPatternFile } from '../inputs/pattern-file.js';
 import { readTextArgument } from '../inputs/read-text.js';
@@ -34,8 +35,8 @@ export function readAssignmentOutput({
 }: AssignmentFlags): History {
   if (!Object.hasOwn(SYSTEMS, name!)) throw unknownValueError('system', name!, Object.keys(SYSTEMS));
   const system = SYSTEMS[name!]!;
-  if (system.readOutput === undefined) {
-    const supported = Object.values(SYSTEMS).filter((one) => one.readOutput !== undefined);
+  if (courseOf(system) === undefined) {
+    const supported = Object.values(SYSTEMS).filter((one) => courseOf(one) !== undefined);
     const hint = supported.length === 0 ? '' : ` Supported systems: ${supported.map((one) => one.name).join(', ')}.`;
     throw new UsageError(`${name} has no assignment whose output could be checked.${hint}`);
   }

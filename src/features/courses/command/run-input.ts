@@ -12,6 +12,7 @@ import type { Report } from '../../../report/report.js';
 import { renderTerminalReport } from '../../../report/terminal/terminal-report.js';
 import { RECORDED_SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
 import { parseScenario } from '../../../scenario/parse.js';
+import { courseOf } from '../banks/courses.js';
 import { assignmentInputToScenario, assignmentOutputLines } from '../inputs/input-scenario.js';
 import { formatInputSettings, parseInputSettings } from '../inputs/input-settings.js';
 import { wantsWholeProgram } from '../inputs/program-options.js';
@@ -75,7 +76,7 @@ async function runAssignmentInput(
     );
   if (!Object.hasOwn(SYSTEMS, name)) throw unknownValueError('system', name, Object.keys(SYSTEMS));
   const system = SYSTEMS[name]!;
-  if (system.readInput === undefined)
+  if (courseOf(system) === undefined)
     throw new UsageError(`${name} has no assignment input format. Run a scenario instead.`);
   const request = await parseRunRequest(options);
   const reports = openReports(options, console);
@@ -95,7 +96,11 @@ async function runAssignmentInput(
     return streamAssignmentInput(system, growing, request, reports, console).finally(growing.close);
 
   const displayName = file === '-' ? STANDARD_INPUT : file;
-  const inputs = system.readInput((arrived ?? readTextArgument('--input', file)).text, displayName, settings);
+  const inputs = courseOf(system)!.readInput(
+    (arrived ?? readTextArgument('--input', file)).text,
+    displayName,
+    settings,
+  );
   const progress = createProgressLine(console);
   const scenarios = inputs.map((input, i) => {
     progress.show(displayName, 'preparing the run');
@@ -115,7 +120,7 @@ async function runAssignmentInput(
     const { report, result, interrupted } = await runAndReport(run, again, request, contextOf(console), {
       amendReport,
     });
-    const printer = system.createPrinter?.(run.scenario.config, inputs[i]!.nodes, run.hostChoice.kind);
+    const printer = courseOf(system)?.createPrinter(run.scenario.config, inputs[i]!.nodes, run.hostChoice.kind);
     if (result.log !== undefined && printer !== undefined)
       for (const line of assignmentOutputLines(inputs[i]!, printer, result.log, result.stepRows))
         console.out(`${escapeTerminalData(line)}\n`);

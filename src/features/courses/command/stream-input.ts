@@ -8,6 +8,7 @@ import { type CliConsole, contextOf, layoutFor } from '../../../cli/console.js';
 import type { CommandReports } from '../../../cli/output/report-files.js';
 import { escapeTerminalData } from '../../../report/escape.js';
 import { renderTerminalReport } from '../../../report/terminal/terminal-report.js';
+import { courseOf } from '../banks/courses.js';
 import type { AssignmentCommand, AssignmentInput } from '../course/assignment.js';
 import { parseInputSettings } from '../inputs/input-settings.js';
 import { STANDARD_INPUT } from '../inputs/read-text.js';
@@ -108,7 +109,11 @@ async function openPartDeployment(
   const title = `${system.name} from ${STANDARD_INPUT}${index === 0 ? '' : `, part ${index + 1}`}`;
   const document = { scenario: title, system: system.name, nodes: { count: nodes.length }, config };
   const [planned] = planRuns([parseLiveScenario(document, STANDARD_INPUT)], request, contextOf(console));
-  const deployment = await openLiveDeployment(planned, request, contextOf(console), { system, nodes, signal });
+  const deployment = await openLiveDeployment(planned, request, contextOf(console), {
+    createPrinter: courseOf(system)!.createPrinter,
+    nodes,
+    signal,
+  });
   const { run } = deployment;
   for (const line of deployment.greeting) print(line);
   const ending = new AbortController();

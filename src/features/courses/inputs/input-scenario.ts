@@ -2,6 +2,7 @@ import { finalReadsOf } from '../../../../checkers/analysis/final-reads.js';
 import type { EventLine } from '../../../history/event.js';
 import type { History } from '../../../history/history.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import { courseOf } from '../banks/courses.js';
 import type {
   AssignmentCommand,
   AssignmentInput,
@@ -75,7 +76,11 @@ export function* assignmentOutputLines(
  */
 export function finalAssignmentOutput(scenario: Scenario, history: History): string[] {
   if (scenario.steps === undefined) return [];
-  const printer = scenario.definition.createPrinter?.(scenario.config, history.header.nodes, history.header.host);
+  const printer = courseOf(scenario.definition)?.createPrinter(
+    scenario.config,
+    history.header.nodes,
+    history.header.host,
+  );
   for (let row = 0; row < history.length; row++) printer?.onEvent(toEventLine(history, row), history.time[row]!);
   const finalReads = finalReadsOf(history).dumps.filter(({ isComplete }) => isComplete);
   return printer?.finalOutput(new Map(finalReads.map(({ node, accounts }) => [node, accounts]))) ?? [];

@@ -3,6 +3,7 @@ import { formatOptions } from '../../../app/options/run-request.js';
 import { UsageError } from '../../../app/usage-error.js';
 import type { System } from '../../../banks/system/system.js';
 import { ScenarioError } from '../../../scenario/scenario-error.js';
+import { courseOf } from '../banks/courses.js';
 import type { InputSettings } from '../course/assignment.js';
 import { parseLiveScenario } from '../live/live-scenario.js';
 
@@ -15,7 +16,7 @@ export interface InputSettingFlags {
 /** Parses and validates those flags. Throws UsageError. */
 export function parseInputSettings(system: System, flags: InputSettingFlags): InputSettings {
   if (flags.sets === undefined) return parseConfig(system, flags);
-  if (system.prompt?.hasSets !== true)
+  if (courseOf(system)?.prompt.hasSets !== true)
     throw new UsageError(`--sets cannot be used with inputs of ${system.name}, because they have no sets.`);
   return { ...parseConfig(system, flags), sets: parseSetRanges(flags.sets) };
 }
@@ -35,10 +36,11 @@ function parseSetRanges(text: string): [number, number][] {
 
 function parseConfig(system: System, flags: InputSettingFlags): InputSettings {
   if (flags.config === undefined) return {};
-  if (system.prompt?.countNodes === undefined)
+  const countNodes = courseOf(system)?.prompt.countNodes;
+  if (countNodes === undefined)
     throw new UsageError(`--config cannot be used with inputs of ${system.name}, because they describe their cluster.`);
   const { config } = applyDeploymentFlags(1, {}, { config: flags.config });
-  const nodes = { count: system.prompt.countNodes(config) };
+  const nodes = { count: countNodes(config) };
   try {
     parseLiveScenario({ scenario: '--config', system: system.name, nodes, config }, '--config');
   } catch (error) {

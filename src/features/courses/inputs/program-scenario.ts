@@ -13,6 +13,7 @@ import { parseScenario } from '../../../scenario/parse.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { ScenarioError } from '../../../scenario/scenario-error.js';
 import { withPlan } from '../../../scenario/section.js';
+import { courseOf } from '../banks/courses.js';
 import { programOf, programSection } from '../program/section.js';
 import { parseInputSettings } from './input-settings.js';
 import { readPatternFile } from './pattern-file.js';
@@ -32,14 +33,14 @@ export function runWholeProgram(system: unknown, request: RunRequest, context: A
 /** Throws UsageError or AssignmentInputError. `mayGenerate` allows a request without `--input`, if the bank can generate inputs. */
 export function buildProgramScenario(name: unknown, request: RunRequest, mayGenerate: boolean): Scenario {
   const { program, input: file = GENERATED_FILE, programOutput: output, programTimeout } = request;
-  const banks = Object.values(SYSTEMS).filter(({ readOutput }) => readOutput !== undefined);
+  const banks = Object.values(SYSTEMS).filter((one) => courseOf(one) !== undefined);
   const system = banks.find((bank) => bank.name === name);
   if (system === undefined)
     throw new UsageError(
       (nameOf) =>
         `${nameOf('--program')} needs the system of its assignment: ${banks.map((bank) => bank.name).join(', ')}.`,
     );
-  const generator = mayGenerate && request.input === undefined ? system.inputGenerator : undefined;
+  const generator = mayGenerate && request.input === undefined ? courseOf(system)?.inputGenerator : undefined;
   if (generator === undefined && (request.input === undefined || file === '-'))
     throw new UsageError((nameOf) => `${nameOf('--program')} requires ${nameOf('--input')} with the path of a file.`);
   const excluded =
@@ -53,7 +54,7 @@ export function buildProgramScenario(name: unknown, request: RunRequest, mayGene
   const { sets, ...config } = parseInputSettings(system, request);
   const text = generator?.generate(0) ?? readTextArgument('--input', file, 'a file').text;
   // A mistake in the input must not look like one of the program.
-  system.readInput!(text, file, { ...config, sets });
+  courseOf(system)!.readInput(text, file, { ...config, sets });
   const patterns = request.patterns && readPatternFile(request.patterns, system).text;
   const document = {
     scenario: `program on ${generator ? 'generated inputs' : basename(file)}`.slice(0, 200),

@@ -4,12 +4,12 @@ import { describeHostChoice } from '../../../app/run/host-choice.js';
 import type { PlannedRun } from '../../../app/run/plan-runs.js';
 import { reportRun } from '../../../app/run/run-one.js';
 import { buildRunReport } from '../../../app/run/run-report.js';
-import type { System } from '../../../banks/system/system.js';
 import type { EventLine } from '../../../history/event.js';
 import type { History } from '../../../history/history.js';
 import type { Report } from '../../../report/report.js';
 import type { ScenarioRunOptions } from '../../../run/run-options.js';
 import type { AssignmentCommand, DeploymentSetup } from '../course/assignment.js';
+import type { Course } from '../course/course.js';
 import { createCommandOutput } from '../inputs/command-output.js';
 import { assignmentStep } from '../inputs/input-scenario.js';
 import { type LiveRun, openLiveRun } from './live-run.js';
@@ -34,8 +34,7 @@ export interface CheckedDeployment {
 }
 
 export interface LiveDeploymentOptions extends Pick<ScenarioRunOptions, 'onProgress' | 'signal'> {
-  /** It must have `createPrinter`. */
-  system: System;
+  createPrinter: Course['createPrinter'];
   /** The IDs of the nodes, in the order in which commands number them. */
   nodes: DeploymentSetup['nodes'];
   onEvent?(event: EventLine, time: number): void;
@@ -46,9 +45,9 @@ export async function openLiveDeployment(
   { scenario, hostChoice }: PlannedRun,
   request: RunRequest,
   context: AppContext,
-  { system, nodes, onEvent, ...runOptions }: LiveDeploymentOptions,
+  { createPrinter, nodes, onEvent, ...runOptions }: LiveDeploymentOptions,
 ): Promise<LiveDeployment> {
-  const printer = system.createPrinter!(scenario.config, nodes, hostChoice.kind);
+  const printer = createPrinter(scenario.config, nodes, hostChoice.kind);
   const output = createCommandOutput(nodes, printer);
   const startedAt = performance.now();
   const greeting = printer.onStart();

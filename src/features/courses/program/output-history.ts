@@ -4,6 +4,7 @@ import { setImportWarnings, setRuledOutVerdicts } from '../../../history/import-
 import { HistoryError } from '../../../history/io/errors.js';
 import { parseHistory } from '../../../history/io/read.js';
 import { stripLogPrefixes } from '../../../support/plain-text.js';
+import { courseOf } from '../banks/courses.js';
 import {
   type AssignmentFile,
   AssignmentInputError,
@@ -22,7 +23,9 @@ export interface LoadedOutput {
 }
 
 /** Throws OutputPatternError. */
-export function compilePatternFiles({ name, compilePatterns }: System, files: readonly AssignmentFile[]) {
+export function compilePatternFiles(system: System, files: readonly AssignmentFile[]) {
+  const { name } = system;
+  const compilePatterns = courseOf(system)?.compilePatterns;
   if (compilePatterns === undefined) throw new OutputPatternError(`${files[0]!.file}:1:1: ${name} takes no patterns.`);
   return compilePatterns(files);
 }
@@ -43,7 +46,7 @@ export function convertOutput(loaded: LoadedOutput, patterns: readonly Assignmen
   let draft: readonly string[] = [];
   let doubtfulLines: readonly string[] = [];
   const ruledOut: { pass?: string; fail?: string } = {};
-  const lines = system.readOutput!(
+  const lines = courseOf(system)!.readOutput(
     inputText,
     outputTexts,
     (text, rulesOut) => {

@@ -1,12 +1,13 @@
-import { type GivenList } from '../../../banks/system/system.js';
+import type { GivenList } from '../../../banks/system/system.js';
 import type { ScenarioDocument } from '../../../scenario/document.js';
 import { resolvePositiveDuration } from '../../../scenario/resolve/durations.js';
 import { listGivenRequests } from '../../../scenario/resolve/references.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { planOf, type Section, type SectionContext } from '../../../scenario/section.js';
 import type { InputSettings } from '../course/assignment.js';
+import { findCourseBank } from '../course/course.js';
 import { PROGRAM_SCHEMA } from './schema.js';
-import { type WholeProgram } from './whole-program.js';
+import type { WholeProgram } from './whole-program.js';
 
 const DEFAULT_TIMEOUT = 120e9;
 /** The harness has no clients and sees no messages in such a run, and the reader of the output chooses the checks. */
@@ -54,7 +55,7 @@ function resolveProgram(document: ScenarioDocument, { system, nodes }: SectionCo
     document.report({ path: [key], key: true, message, expected });
   for (const key of EXCLUDED_KEYS.filter((one) => one in document.value))
     reject(key, `${key} has no effect on a whole program`, `either ${key} or program`);
-  if (system !== undefined && system.readOutput === undefined)
+  if (system !== undefined && findCourseBank(system) === undefined)
     reject('program', `${system.name} has no assignment whose output could be checked`, 'a workload or steps');
   if (nodes.length !== 1 || !('command' in nodes[0]!.run))
     reject('program', 'a whole program must be the only node', 'nodes: {count: 1, run: {command: [...]}}');

@@ -1,6 +1,7 @@
 import { withSeed } from '../../../scenario/overrides.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { withPlan } from '../../../scenario/section.js';
+import { courseOf } from '../../courses/banks/courses.js';
 import { programOf, programSection } from '../../courses/program/section.js';
 import type { ScenarioSpace } from '../generate/generate.js';
 import { generateScenario } from '../generate/plans.js';
@@ -19,7 +20,7 @@ export function scenarioOfSeed({ generator, known: _, ...scenario }: ScenarioSou
   const { definition } = scenario;
   const program = programOf(scenario);
   if (!program?.isGenerated) return withSeed(scenario, seed);
-  const text = definition.inputGenerator!.generate(seed);
+  const text = courseOf(definition)!.inputGenerator!.generate(seed);
   const document = scenario.source as { program: object };
   const source = { ...document, program: { ...document.program, input: text } };
   return withSeed(

@@ -1,5 +1,6 @@
 import type { Scenario } from '../../../scenario/scenario.js';
 import { ddminAsync } from '../../../support/ddmin.js';
+import { courseOf } from '../../courses/banks/courses.js';
 import type { InputGenerator } from '../../courses/course/assignment.js';
 import { programOf } from '../../courses/program/section.js';
 import { minimizeStalls, reduceStalls } from './stalls.js';
@@ -9,7 +10,9 @@ import type { ShrinkPass, ShrinkStrategy } from './strategy.js';
 export function createProgramStrategy(scenario: Scenario): ShrinkStrategy {
   const { definition } = scenario;
   const program = programOf(scenario);
-  const inputPasses = program!.isGenerated ? [createInputPass(program!.input.text, definition.inputGenerator!)] : [];
+  const inputPasses = program!.isGenerated
+    ? [createInputPass(program!.input.text, courseOf(definition)!.inputGenerator!)]
+    : [];
   return {
     guess: (whole, _run, tester) => tester.search(whole, 0),
     passes: [(candidate, tester) => reduceStalls(candidate, tester, 0), ...inputPasses, minimizeStalls],

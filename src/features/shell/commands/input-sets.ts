@@ -1,5 +1,6 @@
 import { UsageError } from '../../../app/usage-error.js';
 import { pluralize } from '../../../support/pluralize.js';
+import { courseOf } from '../../courses/banks/courses.js';
 import { readTextArgument } from '../../courses/inputs/read-text.js';
 import type { ShellSession } from '../prompt/session.js';
 import { parseFileArgument, type ShellCommand } from './shell-command.js';
@@ -64,7 +65,7 @@ export const INPUT_SET_COMMANDS: readonly ShellCommand[] = [
 
 /** Reads an assignment input, whose sets `next` then runs. Throws UsageError or AssignmentInputError. */
 export function loadInputSets(session: ShellSession, path: string): void {
-  if (session.system.readInput === undefined)
+  if (courseOf(session.system) === undefined)
     throw new UsageError(`${session.system.name} has no input format. Pipe the commands into the shell instead.`);
   const { file, text } = readTextArgument('load', path, 'a file');
   const sets = session.reader.load(text, file);

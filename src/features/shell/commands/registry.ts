@@ -1,5 +1,6 @@
 import { unknownValueError } from '../../../app/usage-error.js';
 import { type TextLayout, wrapText } from '../../../report/terminal/layout.js';
+import { courseOf } from '../../courses/banks/courses.js';
 import type { PromptCommand } from '../../courses/course/prompt.js';
 import type { ShellSession } from '../prompt/session.js';
 import { FAULT_COMMANDS } from './faults.js';
@@ -48,11 +49,11 @@ function listCommands({ system, screen }: ShellSession): void {
   // An operation whose name the shell has taken is still reachable with `do`.
   const own = system.prompt.commands.flatMap((command) => {
     if (findCommand(SHELL_COMMANDS, command.name) === undefined) return [command];
-    return system.definition.prompt === undefined ? [{ ...command, usage: `do ${command.usage}` }] : [];
+    return courseOf(system.definition) === undefined ? [{ ...command, usage: `do ${command.usage}` }] : [];
   });
   const { 'Input files': inputSets, ...others } = SECTIONS;
   const flush = inputSets.filter(({ name }) => name === 'flush');
-  const common = system.readInput === undefined ? { ...others, Session: [...flush, ...SESSION_COMMANDS] } : SECTIONS;
+  const common = courseOf(system) === undefined ? { ...others, Session: [...flush, ...SESSION_COMMANDS] } : SECTIONS;
   const sections = [[system.name, own] as const, ...Object.entries<readonly PromptCommand[]>(common)];
   for (const [title, commands] of sections)
     screen.print(`${title}:`, ...commands.flatMap((command) => formatSummary(command, screen.layout())));

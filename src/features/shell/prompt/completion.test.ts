@@ -1,5 +1,6 @@
 import { SYSTEMS } from '../../../banks/registry.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
+import { courseOf } from '../../courses/banks/courses.js';
 import { completeShellLine } from './completion.js';
 
 test.each([
@@ -13,6 +14,6 @@ test.each([
   [`load ${PACKAGE_ROOT}/spec`, [`${PACKAGE_ROOT}/specs/`], `${PACKAGE_ROOT}/spec`],
   ['load missing/', [], 'missing/'],
 ])('completes %j', (line, candidates, replaced) => {
-  const { commands } = SYSTEMS['paxos-bank']!.prompt!;
+  const { commands } = courseOf(SYSTEMS['paxos-bank']!)!.prompt;
   expect(completeShellLine(line, commands, ['n1', 'n2', 'leader'])).toEqual([candidates, replaced]);
 });

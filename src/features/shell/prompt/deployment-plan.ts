@@ -7,13 +7,13 @@ import type { ReportFlags } from '../../../cli/output/report-files.js';
 import { systemReference } from '../../../run/open-system.js';
 import { ScenarioError } from '../../../scenario/scenario-error.js';
 import type { DeploymentSetup } from '../../courses/course/assignment.js';
-import type { Prompt } from '../../courses/course/prompt.js';
+import type { Course } from '../../courses/course/course.js';
 import { parseLiveScenario } from '../../courses/live/live-scenario.js';
 
 export type ShellFlags = ReportFlags & { input?: string };
 
 /** A system with its own prompt or the generic one. `definition` is the system as it was found. */
-export type SystemWithPrompt = System & { prompt: Prompt; definition: System };
+export type SystemWithPrompt = System & Pick<Course, 'prompt' | 'createPrinter'> & { definition: System };
 
 /** A deployment that has been validated and can be started. */
 export interface DeploymentPlan extends PlannedRun {

@@ -73,7 +73,7 @@ export async function openShellDeployment(plan: DeploymentPlan, options: Deploym
   const faults = new Map<string, StartedFault['fault']>();
   const deployment = await openLiveDeployment(plan, request, context, {
     ...runOptions,
-    system,
+    createPrinter: system.createPrinter,
     nodes: setup.nodes,
     onEvent(event, time) {
       state.onEvent(event);

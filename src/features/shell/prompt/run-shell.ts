@@ -7,6 +7,7 @@ import { contextOf } from '../../../cli/console.js';
 import { openReports } from '../../../cli/output/report-files.js';
 import { truncateText } from '../../../support/format-text.js';
 import { pluralize } from '../../../support/pluralize.js';
+import { courseOf } from '../../courses/banks/courses.js';
 import { readTextArgument } from '../../courses/inputs/read-text.js';
 import type { CheckedDeployment } from '../../courses/live/live-deployment.js';
 import { loadInputSets } from '../commands/input-sets.js';
@@ -22,7 +23,8 @@ import { openShellSession, type SessionOptions, type ShellSession } from './sess
 /** Implements `touchstone shell`, and returns the exit code. */
 export async function runShell(name: string, flags: ShellFlags, console: CliConsole): Promise<number> {
   const definition = resolveSystemArgument(name);
-  const { prompt = createOperationPrompt(definition), createPrinter = createOperationPrinter } = definition;
+  const prompt = courseOf(definition)?.prompt ?? createOperationPrompt(definition);
+  const createPrinter = courseOf(definition)?.createPrinter ?? createOperationPrinter;
   const system = { ...definition, prompt, createPrinter, definition };
   const request = await parseRunRequest(flags);
   const reports = openReports(flags, console);

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { concludeRun } from '../../../../checkers/core/obligations/conclude.js';
 import { runCheckers } from '../../../../checkers/core/run-checkers.js';
 import { branchBank } from '../../../../src/banks/branch-bank/system.js';
+import { courseOf } from '../../../../src/features/courses/banks/courses.js';
 import { parseHistory } from '../../../../src/history/io/read.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { checkBranchOutput, checkBranchOutputByChecker } from '../../../support/systems/branch-bank-output.js';
@@ -16,7 +17,7 @@ const GOLDEN = join(PACKAGE_ROOT, 'specs/branch-bank/golden');
 function checkGolden(phase: 1 | 2 | 3, change: (output: string) => string = (output) => output) {
   const input = { file: 'input.json', text: readFileSync(join(GOLDEN, `phase-${phase}.json`), 'utf8') };
   const text = change(readFileSync(join(GOLDEN, `phase-${phase}.out`), 'utf8'));
-  const lines = branchBank.readOutput!(input, [{ file: 'output.json', text }]);
+  const lines = courseOf(branchBank)!.readOutput(input, [{ file: 'output.json', text }]);
   const history = parseHistory(Buffer.from(lines.join('\n')), 'output.json');
   const checks = runCheckers(history, history.header.checks);
   const violations: Record<string, string> = {};
@@ -279,7 +280,7 @@ describe('which checks an input exercises', () => {
   test('a balance may be printed with an exponent', () => {
     const input = [{ id: 1, type: 'customer', events: [{ interface: 'query' }] }, ...branches];
     const output = { file: 'output.json', text: '[{"id":1,"recv":[{"interface":"query","balance":4.0E2}]}]' };
-    const lines = branchBank.readOutput!({ file: 'input.json', text: JSON.stringify(input) }, [output]);
+    const lines = courseOf(branchBank)!.readOutput({ file: 'input.json', text: JSON.stringify(input) }, [output]);
     expect(lines.filter((line) => line.includes('misprint'))).toEqual([]);
     expect(lines.some((line) => line.includes('"balance":400'))).toBe(true);
   });

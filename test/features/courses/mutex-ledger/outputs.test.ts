@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { concludeRun } from '../../../../checkers/core/obligations/conclude.js';
 import { runCheckers } from '../../../../checkers/core/run-checkers.js';
 import { mutexLedger } from '../../../../src/banks/mutex-ledger/system.js';
+import { courseOf } from '../../../../src/features/courses/banks/courses.js';
 import { parseHistory } from '../../../../src/history/io/read.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { checkAssignmentOutput } from '../../../campaigns/outputs.js';
@@ -13,7 +14,7 @@ const read = (name: string) => readFileSync(join(PACKAGE_ROOT, 'specs/mutex-ledg
 
 function checkOutput(name: string, change: (output: string) => string = (output) => output): string {
   const input = { file: 'script.txt', text: read(`${name}.txt`) };
-  const lines = mutexLedger.readOutput!(input, [{ file: 'printed.txt', text: change(read(`${name}.out`)) }]);
+  const lines = courseOf(mutexLedger)!.readOutput(input, [{ file: 'printed.txt', text: change(read(`${name}.out`)) }]);
   const history = parseHistory(Buffer.from(lines.join('\n')), 'printed.txt');
   const { verdict, because } = concludeRun(runCheckers(history, history.header.checks), history.header.checks, history);
   return verdict === 'pass' ? verdict : because;

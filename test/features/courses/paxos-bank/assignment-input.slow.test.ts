@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { paxosBank } from '../../../../src/banks/paxos-bank/system.js';
 import { shardBank } from '../../../../src/banks/shard-bank/system.js';
+import { courseOf } from '../../../../src/features/courses/banks/courses.js';
 import { assignmentInputToScenario } from '../../../../src/features/courses/inputs/input-scenario.js';
 import { RECORDED_SCENARIO_CONTEXT } from '../../../../src/run/open-scenario.js';
 import { parseScenario } from '../../../../src/scenario/parse.js';
@@ -52,7 +53,7 @@ describe('the edition with letters', () => {
   });
 
   test('has letters in violations', async () => {
-    const [input] = paxosBank.readInput!('1,"(A, B, 10)"', 'input.csv');
+    const [input] = courseOf(paxosBank)!.readInput('1,"(A, B, 10)"', 'input.csv');
     const nodes = { count: input!.nodes.length, run: { mutant: 'exact-balance-refused' } };
     const scenario = JSON.stringify({ ...assignmentInputToScenario('paxos-bank', input!, 'letters'), nodes });
     const { code, out } = await runCli(['run', save('letters.yaml', scenario), '--sim', '--out', folder]);
@@ -63,7 +64,7 @@ describe('the edition with letters', () => {
 
   test('is not chosen because of a note', () => {
     expect(
-      paxosBank.readInput!('Set,Command,Live,Note\n1,"(1, 2, 3)",,Part (a) of the test', 'input')[0]!.nodes,
+      courseOf(paxosBank)!.readInput('Set,Command,Live,Note\n1,"(1, 2, 3)",,Part (a) of the test', 'input')[0]!.nodes,
     ).toHaveLength(9);
   });
 });
@@ -112,8 +113,9 @@ describe('a set in which nothing may succeed', () => {
 
   test('is the only kind that gets a further request', () => {
     const countProbes = (input: string) =>
-      paxosBank.readInput!(input, 'input')[0]!.commands.filter((command) => 'do' in command && command.do.isSilent)
-        .length;
+      courseOf(paxosBank)!
+        .readInput(input, 'input')[0]!
+        .commands.filter((command) => 'do' in command && command.do.isSilent).length;
     expect(['1,"(1, 2, 11)"', '1,"(1, 2, 11)"\n,"(1, 2, 10)"'].map(countProbes)).toEqual([1, 0]);
   });
 });
@@ -155,7 +157,7 @@ describe('--config', () => {
   });
 
   test('is suggested for an account that does not exist', () => {
-    expect(paxosBank.readInput!('1,"(1, 9001, 3)"', 'input')[0]!.warning).toContain('--config items=12000');
+    expect(courseOf(paxosBank)!.readInput('1,"(1, 9001, 3)"', 'input')[0]!.warning).toContain('--config items=12000');
   });
 });
 
@@ -177,7 +179,7 @@ test.each([
   ['12,000 transfers in a chain', shardBank, 12_000, (i: number) => `(${(i % 2999) + 1}, ${(i % 2999) + 2}, 1)`],
 ])('an input of %s is a valid scenario with every transfer', (_, system, count, transfer) => {
   const rows = Array.from({ length: count }, (_, i) => `1,"${transfer(i)}",`);
-  const [input] = system.readInput!(rows.join('\n'), 'input');
+  const [input] = courseOf(system)!.readInput(rows.join('\n'), 'input');
   const document = JSON.stringify(assignmentInputToScenario(system.name, input!, 'input'));
   const { steps = [] } = parseScenario(document, 'input', RECORDED_SCENARIO_CONTEXT);
   const operations = steps.flatMap((step) => ('together' in step ? step.together : 'operation' in step ? [step] : []));

@@ -1,4 +1,5 @@
 import { paxosBank } from '../../../../src/banks/paxos-bank/system.js';
+import { courseOf } from '../../../../src/features/courses/banks/courses.js';
 import { integerIn, keyedRandom, randomSequence } from '../../../../src/hosts/node-api/random.js';
 import { isPossiblePaxosOutput } from '../../../campaigns/outputs/paxos-bank-model.js';
 import { checkAssignmentOutput } from '../../../campaigns/outputs.js';
@@ -319,7 +320,7 @@ test('warns about print commands whose output is not checked', () => {
     file: 'input',
     text: `1,"(5, 6, 4)",${ALL_NODES}\n,PrintStatus(1),\n,PrintStatus(2),\n,PrintView,\n`,
   };
-  paxosBank.readOutput!(input, [{ file: 'output', text: '✓ 5→6: 4\n' }], (text) => warnings.push(text));
+  courseOf(paxosBank)!.readOutput(input, [{ file: 'output', text: '✓ 5→6: 4\n' }], (text) => warnings.push(text));
   expect(warnings).toEqual(['the output of PrintStatus and PrintView is not checked and may be absent']);
 });
 

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { paxosBank } from '../../../../src/banks/paxos-bank/system.js';
+import { courseOf } from '../../../../src/features/courses/banks/courses.js';
 import { pipedInput, runCli } from '../../../support/cli/run-cli.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'assignment-sets-'));
@@ -146,7 +147,11 @@ describe('a set for a larger bank', () => {
     ],
   ])('sets that list %j nodes get banks of %j', (listed, sizes) => {
     const input = listed.map((count, i) => `${i + 1},"(1, 2, 1)",${live(count)}`).join('\n');
-    expect(paxosBank.readInput!(input, 'input').map(({ nodes }) => nodes.length)).toEqual(sizes);
+    expect(
+      courseOf(paxosBank)!
+        .readInput(input, 'input')
+        .map(({ nodes }) => nodes.length),
+    ).toEqual(sizes);
   });
 
   test.each([

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { concludeRun } from '../../../../checkers/core/obligations/conclude.js';
 import { runCheckers } from '../../../../checkers/core/run-checkers.js';
 import { snapshotBank } from '../../../../src/banks/snapshot-bank/system.js';
+import { courseOf } from '../../../../src/features/courses/banks/courses.js';
 import { parseHistory } from '../../../../src/history/io/read.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { outputsCampaign } from '../../../campaigns/outputs.js';
@@ -45,7 +46,9 @@ channel (10 -> 3) = 0
 
 /** Returns the verdict on an output and all violations. */
 function checkOutput(output: string, script = SCRIPT) {
-  const lines = snapshotBank.readOutput!({ file: 'script.txt', text: script }, [{ file: 'output.txt', text: output }]);
+  const lines = courseOf(snapshotBank)!.readOutput({ file: 'script.txt', text: script }, [
+    { file: 'output.txt', text: output },
+  ]);
   const history = parseHistory(Buffer.from(lines.join('\n')), 'output.txt');
   const checks = runCheckers(history, history.header.checks);
   const violations = checks.flatMap((check) =>
@@ -175,7 +178,9 @@ test.each([
   'a script that %s does not exercise the snapshot check, and the reason is reported',
   (_what, commands, output, why) => {
     const text = `StartMaster\nCreateNode 1 10\nCreateNode 2 10\n${commands}\nKillAll\n`;
-    const lines = snapshotBank.readOutput!({ file: 'script.txt', text }, [{ file: 'output.txt', text: output }]);
+    const lines = courseOf(snapshotBank)!.readOutput({ file: 'script.txt', text }, [
+      { file: 'output.txt', text: output },
+    ]);
     const history = parseHistory(Buffer.from(lines.join('\n')), 'output.txt');
     const verdict = runCheckers(history, history.header.checks).find(
       ({ checker }) => checker === 'snapshot-consistency',
@@ -203,7 +208,7 @@ test('ignores echoed commands, with or without a prompt, and server log lines', 
 test("accepts the reference implementation's output for the assignment's example", () => {
   const golden = (file: string) => readFileSync(join(PACKAGE_ROOT, 'specs/snapshot-bank/golden', file), 'utf8');
   const input = { file: 'original-example.txt', text: golden('original-example.txt') };
-  const lines = snapshotBank.readOutput!(input, [
+  const lines = courseOf(snapshotBank)!.readOutput(input, [
     { file: 'original-example.out', text: golden('original-example.out') },
   ]);
   const history = parseHistory(Buffer.from(lines.join('\n')), 'original-example.out');
@@ -235,7 +240,7 @@ describe('a debug line', () => {
   test('is quoted in a note', () => {
     const notes: string[] = [];
     const output = { file: 'output.txt', text: insertAt(5) };
-    snapshotBank.readOutput!({ file: 'script.txt', text: SCRIPT }, [output], (note) => notes.push(note));
+    courseOf(snapshotBank)!.readOutput({ file: 'script.txt', text: SCRIPT }, [output], (note) => notes.push(note));
     expect(notes).toEqual(['ignored 1 line that no command prints, from line 6: "observer has all states"']);
   });
 

@@ -1,7 +1,7 @@
-import type { System } from '../../../../banks/system/system.js';
 import { didYouMean } from '../../../../support/did-you-mean.js';
 import { stripLinePrefix } from '../../../../support/line-prefix.js';
 import { type AssignmentFile, AssignmentInputError, OutputPatternError } from '../../course/assignment.js';
+import type { Course } from '../../course/course.js';
 import { type PatternFields, type PatternKind, TRANSFER_FIELDS } from './pattern-kinds.js';
 
 /** One line of a pattern file. Its parts are atoms, fields such as `{node}`, and `{*}`. */
@@ -19,7 +19,7 @@ const ATOM = /\p{L}+|(?:(?<![\p{L}\d-])-)?\d+(?:\.\d+)?|\S/gu;
 const PART = new RegExp(String.raw`\{(?:\*|\p{L}+)\}|${ATOM.source}`, 'gu');
 const isField = (part: string) => part.length > 1 && part.startsWith('{') && part !== '{*}';
 
-export function createPatternCompiler(kinds: Record<string, PatternKind>): NonNullable<System['compilePatterns']> {
+export function createPatternCompiler(kinds: Record<string, PatternKind>): Course['compilePatterns'] {
   return (files) => {
     const patterns = files.flatMap((file) => parseOutputPatterns(file, kinds));
     return (output) => applyOutputPatterns(patterns, output);
