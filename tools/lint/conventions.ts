@@ -194,7 +194,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
     'src/banks/system',
   ],
   commander: ['bench', 'src/cli', 'src/features', 'test/campaigns', 'tools/ci', 'tools/docs'],
-  '@exodus': ['src/support/plain-text.ts', 'src/features/services/requests/http-body.ts'],
+  '@exodus': ['src/support/plain-text.ts', 'src/features/clusters/requests/http-body.ts'],
   '@jest': ['tools/jest'],
   'jest-circus': ['tools/jest'],
   'csv-stringify': ['src/report/ci/tables.ts'],
@@ -235,7 +235,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   ioredis: ['src/features/services/stores'],
   pg: ['src/features/services/stores/postgres.ts'],
   nats: [
-    'src/features/services/requests/nats.ts',
+    'src/features/clusters/requests/nats.ts',
     'src/features/workers/queue',
     'src/features/services/stores/jetstream.ts',
     'src/nats/client.ts',

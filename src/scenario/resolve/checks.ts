@@ -1,9 +1,9 @@
 import { BASIC_CHECKS } from '../../../checkers/registry.js';
 import type { System } from '../../banks/system/system.js';
-import { findUnmetRequirement } from '../../features/clusters/definition/requirements.js';
 import type { SystemSpec } from '../../history/header.js';
 import type { ScenarioDocument } from '../document.js';
 import type { Scenario, ScenarioExpectation } from '../scenario.js';
+import { findUnmetRequirement } from '../system-file/check-requirements.js';
 import { describeChoices } from '../validate/phrases.js';
 
 type Checks = Scenario['checks'];

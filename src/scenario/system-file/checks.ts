@@ -7,15 +7,15 @@ import { BASIC_CHECKS, CHECKERS, isBuiltInChecker, OPERATION_CHECKS } from '../.
 import type { System } from '../../banks/system/system.js';
 import { listMemberGroups } from '../../features/clusters/adapter/api/members.js';
 import { listPatternFields, listPrintPatterns } from '../../features/clusters/adapter/api/prints.js';
-import { describeSubjectEvidence } from '../../features/clusters/definition/delivery.js';
-import { findUnmetRequirement } from '../../features/clusters/definition/requirements.js';
 import type { PromiseSpec, SystemSpec } from '../../history/header.js';
 import { isSessionCheck } from '../../history/meaning.js';
 import { findIntendedField, MEMBER_MESSAGE_KINDS } from '../../history/member-messages.js';
 import { traitsOf } from '../../history/traits.js';
 import { type CheckEntry, parseCheckEntry } from '../resolve/checks.js';
 import type { FieldPath } from '../validate/field-error.js';
+import { findUnmetRequirement } from './check-requirements.js';
 import type { SystemDocument } from './definition.js';
+import { describeSubjectEvidence } from './delivery.js';
 import { isInlineChecker } from './functions.js';
 import { ledgerDefaultsOf } from './ledger.js';
 import { CHECKER_PATH_PATTERN } from './schema.js';

@@ -4,11 +4,11 @@
  */
 
 import type { FinalRead, System } from '../../banks/system/system.js';
-import { requiredArgumentsOf } from '../../features/clusters/definition/harness-requests.js';
 import { CHECKS_OF_LEVELS, isCheckOfLevel } from '../../history/bank-consistency.js';
 import type { SystemSpec } from '../../history/header.js';
 import { isMoneyOperation, SESSION_CHECKS } from '../../history/meaning.js';
 import type { SystemDocument } from './definition.js';
+import { requiredArgumentsOf } from './harness-requests.js';
 import type { SystemFileSource } from './source.js';
 
 const BALANCE_READERS = [

@@ -7,8 +7,8 @@ import {
   type SetupProblem,
 } from '../../features/clusters/adapter/api/members.js';
 import { adaptToMembers } from '../../features/clusters/banks/variants.js';
+import { expandEnvFiles, expandEnvReferences } from '../../features/clusters/definition/env-files.js';
 import { expandGroupFiles, type VersionReader } from '../../features/clusters/definition/group-files.js';
-import { expandEnvFiles, expandEnvReferences } from '../../features/services/definition/env-files.js';
 import type { ScenarioRegistries } from '../registries.js';
 import { compileSystem } from './compile.js';
 import type { SystemDocument } from './definition.js';

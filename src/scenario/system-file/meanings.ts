@@ -1,7 +1,7 @@
 import { operationsReadBy } from '../../../checkers/analysis/operation-fields.js';
 import type { System } from '../../banks/system/system.js';
 import { listRequestPlaceholders } from '../../features/clusters/adapter/api/requests.js';
-import { declaresRequest } from '../../features/services/definition/requests.js';
+import { declaresRequest } from '../../features/clusters/definition/requests.js';
 import type { SystemSpec } from '../../history/header.js';
 import { isMoneyOperation, SESSION_CHECKS, vocabularyEntryOf } from '../../history/meaning.js';
 import type { Meanings, OperationMeaning, Rename } from '../../history/meaning-spec.js';

@@ -1,4 +1,4 @@
-import { declaresRequest, serviceRenameOf } from '../../features/services/definition/requests.js';
+import { declaresRequest, serviceRenameOf } from '../../features/clusters/definition/requests.js';
 import { HTTP_STATUS } from '../../history/event.js';
 import type { MessageSpec } from '../../history/header.js';
 import { sourceOfReference } from '../../history/references.js';

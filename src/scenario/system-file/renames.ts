@@ -1,5 +1,5 @@
 import { operationsReadBy } from '../../../checkers/analysis/operation-fields.js';
-import { declaresRequest } from '../../features/services/definition/requests.js';
+import { declaresRequest } from '../../features/clusters/definition/requests.js';
 import type { SystemSpec } from '../../history/header.js';
 import { vocabularyEntryOf } from '../../history/meaning.js';
 import { suggestionField } from '../validate/unknown-name.js';

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MEMBERS_SCHEMA } from '../../features/clusters/definition/members-schema.js';
+import { REQUEST_PROPERTIES, REQUEST_SETTINGS_SCHEMA } from '../../features/clusters/definition/request-schema.js';
 import { OUTSIDE_SCHEMA } from '../../features/clusters/outside/schema.js';
 import { COMPARE_SCHEMA } from '../../features/services/definition/compare.js';
-import { REQUEST_PROPERTIES, REQUEST_SETTINGS_SCHEMA } from '../../features/services/definition/request-schema.js';
 import { DECLARED_CLASSES } from '../../history/error-table.js';
 import { VOCABULARY } from '../../history/meaning.js';
 import { OUTCOME_WORDS } from '../../history/meaning-spec.js';

@@ -1,6 +1,5 @@
 import { BANKS } from '../../banks/registry.js';
 import { readSystemSpec } from '../../banks/system/spec-file.js';
-import { linkDelivery } from '../../features/clusters/definition/delivery.js';
 import type { MutualExclusionSpec, SystemSpec } from '../../history/header.js';
 import { MEMBER_FIELDS } from '../../history/member-fields.js';
 import { listSectionNames, type SectionNoun } from '../../history/section-names.js';
@@ -8,6 +7,7 @@ import { parseDuration } from '../../support/parse-duration.js';
 import type { FieldPath } from '../validate/field-error.js';
 import { unknownNameFields } from '../validate/unknown-name.js';
 import type { SystemDocument } from './definition.js';
+import { linkDelivery } from './delivery.js';
 import { mergeFieldSchemas } from './field-schemas.js';
 import type { SystemFileSource } from './source.js';
 

@@ -1,5 +1,5 @@
 import type { UnmovedCounters } from '../../../src/features/clusters/adapter/api/adapter-protocol.js';
-import { diffStoredRows } from '../../../src/features/services/stores/store.js';
+import { diffStoredRows } from '../../../src/features/clusters/stores/store.js';
 import type { StoreChange, StoredRow } from '../../../src/history/trial-events.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import type { StoreCommand } from './program.js';

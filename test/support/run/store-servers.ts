@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { chownSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type CombinedStores, combineStores } from '../../../src/features/services/stores/stores.js';
+import { type CombinedStores, combineStores } from '../../../src/features/clusters/stores/stores.js';
 import { guardFolder, removeGuardedFolder } from '../../../src/support/process-groups.js';
 import { findFreePorts } from '../nats/jetstream.js';
 

@@ -8,7 +8,7 @@ import { MAX_DEPTH, MAX_PAYLOAD, scanPayload } from '../../../run/relay/payload.
 import { assertOrThrow, locateFailedAssertion } from '../../../support/assertion-errors.js';
 import { getOrCreate } from '../../../support/collections.js';
 import { importModuleFile } from '../../../support/typescript/user-modules.js';
-import { createRequestSessions } from '../../services/requests/sessions.js';
+import { createRequestSessions } from '../requests/sessions.js';
 import {
   type Adapter,
   type AdapterCluster,
@@ -158,7 +158,7 @@ const sessions = createRequestSessions(settings.sessionsFile);
 async function addDeclaredRequests(own: Adapter | undefined): Promise<Adapter> {
   const { requests, requestTimeoutMs: timeoutMs, requestConventions: conventions } = settings;
   if (requests === undefined) return own!;
-  const { createDeclaredAdapter } = await import('../../services/requests/declared-adapter.js');
+  const { createDeclaredAdapter } = await import('../requests/declared-adapter.js');
   return createDeclaredAdapter({ requests, sessions, timeoutMs, conventions, notify }, own);
 }
 

@@ -1,5 +1,5 @@
 import { appendFileSync, readFileSync } from 'node:fs';
-import { combineStores } from '../../services/stores/stores.js';
+import { combineStores } from '../stores/stores.js';
 import type { Adapter } from './adapter.js';
 import type { StateCall } from './api/adapter-protocol.js';
 import type { GroupState } from './api/group-state.js';

@@ -7,7 +7,7 @@
 import { spliceShWord } from '../../../support/quote-for-sh.js';
 import { escapeMemberTemplate } from '../../clusters/adapter/api/member-template.js';
 import type { GroupLogin } from '../../clusters/adapter/api/members.js';
-import { ENV_REFERENCE } from '../definition/env-file.js';
+import { ENV_REFERENCE } from '../../clusters/definition/env-file.js';
 import { FOLDER_MARK, mapContainerPaths } from './command-paths.js';
 import { type Repository, revealEnvReferences } from './repository.js';
 import { LISTENING_PORT, OWN_PORT_VARIABLE, type PlannedService } from './services.js';

@@ -7,7 +7,7 @@ import { FAILSAFE_SCHEMA, load, mergeTag, nullCoreTag, YAMLException } from 'js-
 import { UsageError } from '../../../app/usage-error.js';
 import { isPlainMap } from '../../../scenario/system-file/source.js';
 import { addIfAbsent } from '../../../support/collections.js';
-import { interpolateVariables } from '../definition/env-file.js';
+import { interpolateVariables } from '../../clusters/definition/env-file.js';
 import { formatKeyMark, markKeys, TOP_LEVEL_KEYS } from './key-table.js';
 import { COMPOSE_MERGE_TAGS, dropReplacedKeys, stripMergeTags } from './merge-tags.js';
 import {

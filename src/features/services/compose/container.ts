@@ -10,7 +10,7 @@ import {
   splitShellWords,
   unquoteShellWord,
 } from '../../../support/shell-words.js';
-import { interpolateVariables } from '../definition/env-file.js';
+import { interpolateVariables } from '../../clusters/definition/env-file.js';
 import { type Repository, revealEnvReferences } from './repository.js';
 import type { ComposeService } from './service-fields.js';
 

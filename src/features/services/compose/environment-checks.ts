@@ -3,7 +3,7 @@
  * and its secrets. Each becomes a marked line, which never quotes the value of a variable.
  */
 import { basename, dirname, relative, resolve } from 'node:path';
-import { ENV_REFERENCE, FILE_REFERENCE } from '../definition/env-file.js';
+import { ENV_REFERENCE, FILE_REFERENCE } from '../../clusters/definition/env-file.js';
 import { listContainerPaths } from './command-checks.js';
 import { DATA_FOLDER, locateContainerPath } from './container.js';
 import { formatRepositoryPath, type Repository, readRepositoryVariables, revealEnvReferences } from './repository.js';

@@ -1,5 +1,5 @@
 /** Finds the HTTP request in a health check, whether curl, wget or a line of Python or JavaScript sends it. */
-import { ENV_REFERENCE, interpolateVariables } from '../definition/env-file.js';
+import { ENV_REFERENCE, interpolateVariables } from '../../clusters/definition/env-file.js';
 import { type Repository, revealEnvReferences } from './repository.js';
 
 export interface HealthRequest {

@@ -1,5 +1,5 @@
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { ENV_REFERENCE, FILE_REFERENCE, parseEnvFile } from '../definition/env-file.js';
+import { ENV_REFERENCE, FILE_REFERENCE, parseEnvFile } from '../../clusters/definition/env-file.js';
 
 /** All that the conversion sees of the machine. Paths are absolute. */
 export interface Repository {

@@ -6,7 +6,7 @@
  */
 import { basename, join, resolve } from 'node:path';
 import { quoteCommandWord, splitShellCommands, unquoteShellWord } from '../../../support/shell-words.js';
-import { interpolateVariables } from '../definition/env-file.js';
+import { interpolateVariables } from '../../clusters/definition/env-file.js';
 import {
   type CommandScope,
   FOLDER_MARK,

@@ -1,5 +1,5 @@
 import { UserError } from '../../../../support/user-error.js';
-import { findClosingBrace } from '../../../services/definition/env-file.js';
+import { findClosingBrace } from '../../definition/env-file.js';
 import { type Cluster, type GroupLogin, type Member, TLS_FILES } from './members.js';
 
 /** A template has an invalid placeholder. */

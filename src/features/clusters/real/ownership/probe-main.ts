@@ -1,7 +1,7 @@
 /** Runs `probeServer` inside the members' network. It reads a ProbeTarget and prints the ServerEnd, each as a line of JSON. */
 
 import { createInterface } from 'node:readline';
-import { probeServer } from '../../../services/stores/server-probe.js';
+import { probeServer } from '../../stores/server-probe.js';
 
 const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
 void lines.next().then(({ value }) =>

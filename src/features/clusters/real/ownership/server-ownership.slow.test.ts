@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { probeProgram, testUnlessMissing } from '../../../../../test/support/external-programs.js';
 import { startStoreServer } from '../../../../../test/support/run/store-servers.js';
 import { forwardTo, useStoreSystems } from '../../../../../test/support/run/store-systems.js';
-import type { ServerEnd } from '../../../services/stores/server-probe.js';
+import type { ServerEnd } from '../../stores/server-probe.js';
 import { listHeldSockets, listWithLsof } from './held-sockets.js';
 import { type HeldSocket, whyServerIsForeign } from './server-ownership.js';
 

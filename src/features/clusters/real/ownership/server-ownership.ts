@@ -7,8 +7,8 @@
  * has a process 1.
  */
 
-import type { ServerEnd } from '../../../services/stores/server-probe.js';
 import type { ListeningSocket } from '../../members/listening-ports.js';
+import type { ServerEnd } from '../../stores/server-probe.js';
 
 /** A socket that listens or is connected. A Unix socket has only a `name`, which a client's end lacks. */
 export interface HeldSocket {

@@ -1,8 +1,8 @@
 import type { StoreChange } from '../../../history/trial-events.js';
-import { describeAdapterError } from '../../clusters/adapter/adapter.js';
-import type { GroupChange, UnmovedCounters } from '../../clusters/adapter/api/adapter-protocol.js';
-import { type GroupState, isStoreKind, type StoreKind } from '../../clusters/adapter/api/group-state.js';
-import type { Cluster } from '../../clusters/adapter/api/members.js';
+import { describeAdapterError } from '../adapter/adapter.js';
+import type { GroupChange, UnmovedCounters } from '../adapter/api/adapter-protocol.js';
+import { type GroupState, isStoreKind, type StoreKind } from '../adapter/api/group-state.js';
+import type { Cluster } from '../adapter/api/members.js';
 import { createJetStreamStore } from './jetstream.js';
 import { createModuleStore } from './module.js';
 import { createMysqlStore } from './mysql.js';

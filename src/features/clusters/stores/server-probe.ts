@@ -9,7 +9,7 @@ import { connect, type Socket } from 'node:net';
 import { basename } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { StoreKind } from '../../clusters/adapter/api/group-state.js';
+import type { StoreKind } from '../adapter/api/group-state.js';
 
 /** The server's end of a session, as the server sees it. */
 export interface ServerEnd {

@@ -1,6 +1,6 @@
 import type { StoreChange, StoredRow } from '../../../history/trial-events.js';
-import { describeAdapterError } from '../../clusters/adapter/adapter.js';
-import type { Cluster, Member } from '../../clusters/adapter/api/members.js';
+import { describeAdapterError } from '../adapter/adapter.js';
+import type { Cluster, Member } from '../adapter/api/members.js';
 import {
   createMissingRowError,
   diffStoredRows,

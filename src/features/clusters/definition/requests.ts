@@ -11,8 +11,8 @@ import { requireKnownName } from '../../../scenario/system-file/sections.js';
 import { isPlainMap, type SystemFileSource } from '../../../scenario/system-file/source.js';
 import type { FieldPath } from '../../../scenario/validate/field-error.js';
 import { suggestionField } from '../../../scenario/validate/unknown-name.js';
-import { ADAPTER_SHARE_OF_TIMEOUT } from '../../clusters/adapter/api/adapter-protocol.js';
-import { chooseHttpPort, listPortNames } from '../../clusters/adapter/api/members.js';
+import { ADAPTER_SHARE_OF_TIMEOUT } from '../adapter/api/adapter-protocol.js';
+import { chooseHttpPort, listPortNames } from '../adapter/api/members.js';
 import {
   type DeclaredRequest,
   findLeadingPlaceholder,
@@ -22,7 +22,7 @@ import {
   REQUEST_RETRY_PAUSE_MS,
   TYPE_ARGUMENT,
   USER_PLACEHOLDER,
-} from '../../clusters/adapter/api/requests.js';
+} from '../adapter/api/requests.js';
 import { REQUEST_PROPERTIES } from './request-schema.js';
 import {
   correctHttpLine,
@@ -34,7 +34,7 @@ import {
 } from './request-slips.js';
 import { listNamedUsers } from './users.js';
 
-/** Compiles `http`, `nats` and `requests` into the data from which src/features/services/requests makes an adapter. */
+/** Compiles `http`, `nats` and `requests` into the data from which src/features/clusters/requests makes an adapter. */
 
 const HTTP_LINE = /^(GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS) +([/{][^\s#]*)$/;
 const SUBJECT = /^[^\s.*>]+(\.[^\s.*>]+)*$/;

@@ -2,8 +2,8 @@ import { WHOLE_RESULT } from '../../../history/event.js';
 import { parseExactJson } from '../../../history/json/exact-json.js';
 import { clipWireText } from '../../../history/secret-fields.js';
 import { truncateText } from '../../../support/format-text.js';
-import { ENVELOPE_FIELDS } from '../../clusters/adapter/adapter.js';
-import { type DeclaredRequest, formatRequestValue } from '../../clusters/adapter/api/requests.js';
+import { ENVELOPE_FIELDS } from '../adapter/adapter.js';
+import { type DeclaredRequest, formatRequestValue } from '../adapter/api/requests.js';
 
 /**
  * Turns an HTTP or NATS reply into the result of an operation. A success or a refusal, such as 201 or 409, is returned.

@@ -5,7 +5,7 @@ import type { GrammarSchema } from '../../../scenario/schema/definitions.js';
 import type { OperationDefinition, SystemDocument } from '../../../scenario/system-file/definition.js';
 import type { SystemFileSource } from '../../../scenario/system-file/source.js';
 import { unknownNameFields } from '../../../scenario/validate/unknown-name.js';
-import { listRequestPlaceholders, USER_PLACEHOLDER } from '../../clusters/adapter/api/requests.js';
+import { listRequestPlaceholders, USER_PLACEHOLDER } from '../adapter/api/requests.js';
 
 /**
  * Compiles `user`. A request's user travels as one more argument, which selects a session and is not sent. Histories, shrinking, kept

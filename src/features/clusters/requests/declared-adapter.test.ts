@@ -11,9 +11,9 @@ import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync, zstdCompress
 import { findErrorRow } from '../../../history/error-table.js';
 import { HTTP_STATUS, THROWN, WHOLE_RESULT } from '../../../history/event.js';
 import type { SystemSpec } from '../../../history/header.js';
-import { type AdapterMember, createRequestHandler } from '../../clusters/adapter/adapter.js';
-import type { AdapterNotice } from '../../clusters/adapter/api/adapter-protocol.js';
-import type { DeclaredRequest, RequestConventions } from '../../clusters/adapter/api/requests.js';
+import { type AdapterMember, createRequestHandler } from '../adapter/adapter.js';
+import type { AdapterNotice } from '../adapter/api/adapter-protocol.js';
+import type { DeclaredRequest, RequestConventions } from '../adapter/api/requests.js';
 import { planRetry } from './attempts.js';
 import { buildDeclaredRequest } from './build-request.js';
 import { createDeclaredAdapter } from './declared-adapter.js';

@@ -12,7 +12,7 @@
 import { appendFileSync, closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { GIVEN_CLIENT } from '../../../history/event.js';
 import { getOrCreate } from '../../../support/collections.js';
-import type { StateCall } from '../../clusters/adapter/api/adapter-protocol.js';
+import type { StateCall } from '../adapter/api/adapter-protocol.js';
 import type { SessionCookie } from './cookies.js';
 
 type Change =

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openSystemFile } from '../../../run/open-system.js';
 import { maskSecrets, resetSecrets } from '../../../support/redact.js';
-import { clusterOf } from '../../clusters/adapter/api/members.js';
+import { clusterOf } from '../adapter/api/members.js';
 
 const parent = mkdtempSync(join(tmpdir(), 'requests-'));
 afterAll(() => rmSync(parent, { recursive: true }));

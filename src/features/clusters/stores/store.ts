@@ -10,7 +10,7 @@
 
 import { isUtf8 } from 'node:buffer';
 import type { StoreChange, StoredRow } from '../../../history/trial-events.js';
-import type { UnmovedCounters } from '../../clusters/adapter/api/adapter-protocol.js';
+import type { UnmovedCounters } from '../adapter/api/adapter-protocol.js';
 
 /** A place in a store's stack of saved states. Calls name it, rather than push and pop, so that they are safe to repeat. */
 export interface SavePoint {

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DIFFERENT_ERRORS } from '../../../history/error-table.js';
-import { DeadlineError, ReplyLimitError, UnsentRequestError, withDeadline } from '../../clusters/adapter/adapter.js';
-import { type DeclaredRequest, REQUEST_RETRY_PAUSE_MS } from '../../clusters/adapter/api/requests.js';
+import { DeadlineError, ReplyLimitError, UnsentRequestError, withDeadline } from '../adapter/adapter.js';
+import { type DeclaredRequest, REQUEST_RETRY_PAUSE_MS } from '../adapter/api/requests.js';
 
 type Fields = Record<string, unknown>;
 

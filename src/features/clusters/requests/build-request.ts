@@ -2,7 +2,7 @@ import { unescape as decodePercents } from 'node:querystring';
 import { GIVEN_CLIENT, USER_ARGUMENT } from '../../../history/event.js';
 import { describeReachedPaths, followReference, sourceOfReference } from '../../../history/references.js';
 import { toCheckFields } from '../../../history/rename.js';
-import { type AdapterRequest, UnsentRequestError } from '../../clusters/adapter/adapter.js';
+import { type AdapterRequest, UnsentRequestError } from '../adapter/adapter.js';
 import {
   type DeclaredRequest,
   fillRequestBody,
@@ -15,7 +15,7 @@ import {
   type PlaceholderLookup,
   TYPE_ARGUMENT,
   USER_PLACEHOLDER,
-} from '../../clusters/adapter/api/requests.js';
+} from '../adapter/api/requests.js';
 import type { SessionCookie } from './cookies.js';
 
 /**

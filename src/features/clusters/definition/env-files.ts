@@ -6,7 +6,7 @@ import { isPlainMap, type SystemFileSource } from '../../../scenario/system-file
 import type { FieldPath } from '../../../scenario/validate/field-error.js';
 import { quoteForSh, spliceShWord } from '../../../support/quote-for-sh.js';
 import { addSecretVariables } from '../../../support/redact.js';
-import { escapeMemberTemplate } from '../../clusters/adapter/api/member-template.js';
+import { escapeMemberTemplate } from '../adapter/api/member-template.js';
 import {
   isSettableVariable,
   LOGIN_KEYS,
@@ -15,7 +15,7 @@ import {
   type MemberGroupSection,
   type MembersSection,
   mapMemberGroups,
-} from '../../clusters/adapter/api/members.js';
+} from '../adapter/api/members.js';
 import { ENV_REFERENCE, FILE_REFERENCE, parseEnvFile } from './env-file.js';
 
 const COMMAND_KEYS = ['command', 'install', 'migrate', 'failover'];

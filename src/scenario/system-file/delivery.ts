@@ -1,7 +1,7 @@
-import { SECTION_READERS } from '../../../../checkers/analysis/mapping.js';
-import type { SystemSpec } from '../../../history/header.js';
-import type { SystemDocument } from '../../../scenario/system-file/definition.js';
-import type { SystemFileSource } from '../../../scenario/system-file/source.js';
+import { SECTION_READERS } from '../../../checkers/analysis/mapping.js';
+import type { SystemSpec } from '../../history/header.js';
+import type { SystemDocument } from './definition.js';
+import type { SystemFileSource } from './source.js';
 
 /** Completes the sentence "This could be checked if", for a check of the order of members' messages. */
 export function describeSubjectEvidence(checker: string, { delivery }: SystemSpec): string | undefined {

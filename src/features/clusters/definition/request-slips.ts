@@ -1,4 +1,4 @@
-import { isJsonType } from '../../clusters/adapter/api/requests.js';
+import { isJsonType } from '../adapter/api/requests.js';
 
 /** Recognizes the syntax of other tools in a declared request. Sent as it is, it would only be refused after a start of the service. */
 

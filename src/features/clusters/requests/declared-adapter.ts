@@ -11,9 +11,9 @@ import type {
   AdapterRequest,
   AdapterRoute,
   BrokerRoute,
-} from '../../clusters/adapter/adapter.js';
-import type { AdapterNotice } from '../../clusters/adapter/api/adapter-protocol.js';
-import type { DeclaredRequest, RequestConventions } from '../../clusters/adapter/api/requests.js';
+} from '../adapter/adapter.js';
+import type { AdapterNotice } from '../adapter/api/adapter-protocol.js';
+import type { DeclaredRequest, RequestConventions } from '../adapter/api/requests.js';
 import { sendWithRetries } from './attempts.js';
 import { buildDeclaredRequest } from './build-request.js';
 import { explainWithheldCookie } from './cookies.js';

@@ -1,5 +1,5 @@
 import type { NatsConnection } from 'nats';
-import { UnsentRequestError } from '../../clusters/adapter/adapter.js';
+import { UnsentRequestError } from '../adapter/adapter.js';
 import type { BuiltRequest } from './build-request.js';
 import type { ReceivedNatsReply } from './replies.js';
 

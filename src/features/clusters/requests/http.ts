@@ -7,7 +7,7 @@
  * its own connection, so none fails because the server has just closed an idle one.
  */
 import { type IncomingHttpHeaders, request } from 'node:http';
-import { UnsentRequestError } from '../../clusters/adapter/adapter.js';
+import { UnsentRequestError } from '../adapter/adapter.js';
 import { ANY_ORIGIN, type BuiltRequest } from './build-request.js';
 import { listCookiePairs, parseSetCookie, type SessionCookie } from './cookies.js';
 import { createBodyLimitError, decodeHttpBody, MAX_HTTP_BODY_BYTES } from './http-body.js';

@@ -3,8 +3,8 @@
 import { isUtf8 } from 'node:buffer';
 import type { IncomingHttpHeaders } from 'node:http';
 import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
-import { ReplyLimitError } from '../../clusters/adapter/adapter.js';
-import { decompressHttpBody } from '../../clusters/traffic/http/content-encoding.js';
+import { ReplyLimitError } from '../adapter/adapter.js';
+import { decompressHttpBody } from '../traffic/http/content-encoding.js';
 
 /** The limit applies both before and after decompression. */
 export const MAX_HTTP_BODY_BYTES = 16 * 2 ** 20;
