@@ -1,5 +1,6 @@
 import type { Checker } from '../checkers/core/checker.js';
 import { CHECKERS } from '../checkers/registry.js';
+import type { RunExplainer } from './app/run/run-report.js';
 import { SCENARIO_BUILDERS, type ScenarioBuilder } from './app/run/scenario-builder.js';
 import { MODEL_ADAPTERS, type ModelAdapter } from './app/user-model.js';
 import { SYSTEMS } from './banks/registry.js';
@@ -7,6 +8,7 @@ import { COMMAND_EXTENSIONS, type CommandExtension } from './cli/command-extensi
 import { COMMANDS, type CommandRow } from './cli/command-table.js';
 import { NODE_EXAMPLES, type NodeExamples } from './cli/starters/node-examples.js';
 import { LOG_FORMATS, type LogFormat } from './history/logs/read-log.js';
+import { EXPLAINERS } from './report/explainer.js';
 import type { Fault } from './run/faults/fault.js';
 import { FAULTS } from './run/faults/registry.js';
 import { TESTBEDS, type Testbed } from './run/testbed.js';
@@ -29,6 +31,7 @@ export interface Feature {
   scenarioBuilders?: readonly ScenarioBuilder[];
   checkers?: readonly Checker[];
   faults?: readonly Fault[];
+  explainers?: readonly RunExplainer[];
   testbeds?: readonly Testbed[];
   sections?: readonly Section[];
 }
@@ -45,6 +48,7 @@ const CATALOG: { [Table in TableName]: Readonly<Record<string, NonNullable<Featu
   scenarioBuilders: SCENARIO_BUILDERS,
   checkers: CHECKERS,
   faults: FAULTS,
+  explainers: EXPLAINERS,
   testbeds: TESTBEDS,
   sections: SECTIONS,
 };

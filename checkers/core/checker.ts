@@ -1,6 +1,7 @@
 import type { History } from '../../src/history/history.js';
 import { UserError } from '../../src/support/user-error.js';
 import type { MissedHazard } from './exercise/hazards.js';
+import type { Obligation } from './obligations/obligation.js';
 import type { RecordedOperation } from './rules/operations.js';
 import type { Coverage, CoverageFacts, UncheckedRule, Violation } from './verdict.js';
 
@@ -39,6 +40,11 @@ export interface Checker {
   /** JSON Schema of the checker's options. Absent if it takes none. */
   options?: { type: 'object'; additionalProperties: false; properties: Readonly<Record<string, CheckerOption>> };
   check(history: History, options: Record<string, unknown>, budget?: TimeBudget): Findings;
+  /**
+   * Present if the checker has its own kind of run, which has no workload. Its obligations replace those of a workload in every
+   * such history, whichever checks are selected.
+   */
+  ownRuns?: { includes(history: History): boolean; listObligations(history: History): Obligation[] };
   /** Present for a user's rules. The harness repeats its final reads until this returns true, or patience ends. */
   acceptsFinalReads?(round: readonly RecordedOperation[], operations: readonly RecordedOperation[]): boolean;
   /** Present for a user's rules. Returns the completion rows of the final reads whose results an `eventually` rule examines. */

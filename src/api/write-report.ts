@@ -1,10 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { extname } from 'node:path';
-import { readNodeLogs } from '../app/reports/node-logs.js';
+import { readNodeLogs, readTraffic } from '../app/reports/node-logs.js';
 import { ensureOutputFile } from '../app/reports/output-kinds.js';
 import { writeOutputFile } from '../app/reports/output-paths.js';
 import { UsageError } from '../app/usage-error.js';
-import { readTraffic } from '../features/clusters/report/run-traffic.js';
 import { renderJunit } from '../report/ci/junit.js';
 import { renderCsv, renderMarkdown } from '../report/ci/tables.js';
 import { renderHtmlReport } from '../report/html/page.js';

@@ -6,13 +6,11 @@ import { concludeObligations, RUN_COMPLETES, type RunVerdict } from '../../check
 import { decide } from '../../checkers/core/obligations/obligation.js';
 import { runCheckers } from '../../checkers/core/run-checkers.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
-import { readTraffic } from '../features/clusters/report/run-traffic.js';
 import { type CheckedProgram, checkProgramRun } from '../features/courses/program/check-program.js';
-import { comparedValuesOf } from '../features/courses/program/output-notes.js';
-import { programOf } from '../features/courses/program/section.js';
 import type { History } from '../history/history.js';
 import { operationMeaningOf } from '../history/meaning.js';
 import { traitsOf } from '../history/traits.js';
+import { listHistorySections } from '../report/explainer.js';
 import { explainChecks } from '../report/explanation/explain.js';
 import { IMPORTED_WHERE, type Report } from '../report/report.js';
 import { describeRuledOutLevels } from '../report/violations.js';
@@ -22,7 +20,7 @@ import { qualifyImportedChecks } from '../run/imported-checks.js';
 import { pluralize } from '../support/pluralize.js';
 import { type CheckSelection, selectChecks } from './check-selection.js';
 import { recoverScenario } from './recorded-scenario.js';
-import { readNodeLogs } from './reports/node-logs.js';
+import { readNodeLogs, readTraffic } from './reports/node-logs.js';
 
 /** Runs the selected checks on a history, or by default the checks that its header lists. */
 export function runSelectedChecks(
@@ -125,8 +123,7 @@ export function buildHistoryReport(
     remarks: [...remarks, ...(warning === undefined ? [] : [warning]), ...advice],
     onTrust,
     exercise,
-    ...(comparedValuesOf(history) !== undefined && { valuesCompared: comparedValuesOf(history) }),
-    ...(scenario && programOf(scenario) && { isWholeProgram: true }),
+    sections: listHistorySections(history),
     unmet,
     ...(statistics && { statistics }),
     program,

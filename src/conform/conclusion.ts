@@ -4,9 +4,9 @@ import { isLikelyRootCause, violationsInReportOrder } from '../../checkers/core/
 import { EXIT } from '../app/exit-code.js';
 import { formatExploreReport } from '../features/search/session/explore-report.js';
 import type { CompletedSearch, ConformanceSearch } from '../features/search/suite/generated-search.js';
-import { formatComparison, formatWaiverChoices } from '../features/services/report/comparison-lines.js';
 import type { ExcuseTest } from '../report/ci/junit.js';
 import { escapeTerminal, quoteShellWord } from '../report/escape.js';
+import { formatDetailLines } from '../report/explainer.js';
 import { isExplainedByTraffic } from '../report/explanation/step.js';
 import { deriveReportOutcome } from '../report/outcome.js';
 import { formatUnmetExpectation, rerunCommandOf } from '../report/report.js';
@@ -111,13 +111,10 @@ export function formatConformanceConclusion(
   ].map(escapeTerminal);
   const steps = first.report.explanations?.[0]?.steps ?? [];
   const violation = firstViolationPerRule(checks)[0]?.violation;
-  if (violation?.details?.kind === 'comparison') {
-    const screenLayout = layout ?? PLAIN_LAYOUT;
-    const tail = [...formatWaiverChoices(violation), ...commands];
-    return formatFailureScreen(
-      { head: [...head, ...formatComparison(violation, screenLayout)], steps, tail },
-      screenLayout,
-    ).trimEnd();
+  const details = violation && formatDetailLines(violation, layout ?? PLAIN_LAYOUT);
+  if (details !== undefined) {
+    const screen = { head: [...head, ...details.evidence], steps, tail: [...details.choices, ...commands] };
+    return formatFailureScreen(screen, layout ?? PLAIN_LAYOUT).trimEnd();
   }
   if (layout === undefined || !isExplainedByTraffic(steps)) return [...head, ...commands].join('\n');
   return formatFailureScreen({ head, steps, tail: commands }, layout).trimEnd();

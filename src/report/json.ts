@@ -2,7 +2,7 @@ import { obligationToJson } from '../../checkers/core/obligations/obligation.js'
 import { withShortCertificate } from './certificate.js';
 import { stringifySafely } from './escape.js';
 import { deriveReportOutcome } from './outcome.js';
-import { type Report, rerunCommandOf } from './report.js';
+import { mergeSections, type Report, rerunCommandOf } from './report.js';
 
 /** Renders the `--json` document: `{version, runs: [{history, scenario, seed, expected, verdict, checks, ...}]}`. */
 export function renderJsonReport(version: string, reports: readonly Report[], extraKeys: object = {}): string {
@@ -29,7 +29,7 @@ export function runToJson(report: Report): Record<string, unknown> {
     remarks: report.remarks ?? [],
     onTrust: report.onTrust ?? [],
     ...(report.exercise !== undefined && { exercise: report.exercise }),
-    ...(report.valuesCompared !== undefined && { valuesCompared: report.valuesCompared }),
+    ...mergeSections(report, 'json'),
     ...(report.statistics !== undefined && { statistics: report.statistics }),
     ...(report.broken !== undefined && { broken: report.broken }),
     ...(report.silent !== undefined && { silent: report.silent }),

@@ -2,6 +2,7 @@ import { maskReportText } from '../history/output-masking.js';
 import { maskFields } from '../history/secret-fields.js';
 import { truncateText } from '../support/format-text.js';
 import { maskPasswords, redactUrls } from '../support/redact.js';
+import { NODE_EMITTED_AT } from '../support/stack-traces.js';
 import { escapeTerminal } from './escape.js';
 
 /** What one incarnation printed. The text is read on demand, so that only one log is in memory at a time. */
@@ -36,4 +37,14 @@ export function cleanLogLine(line: string): string {
   // Only a quoted or assigned value counts, because a sentence may go on after `token: `.
   const withoutFields = maskFields(masked, (_name, value, isLiteral) => isLiteral && !/^\*+$/.test(value));
   return truncateText(escapeTerminal(withoutFields.replaceAll('\t', '  ')), MAX_LINE_LENGTH);
+}
+
+/** Node.js ends its report of an uncaught exception with this line. */
+export const NODE_CRASH_FOOTER = /^Node\.js v[\d.]+\s*$/;
+
+/** The frames of a stack trace and the fields of an object are indented. */
+export function startsMessage(line: string): boolean {
+  return (
+    /^(?!\s\s|\t).*\p{L}/u.test(cleanLogLine(line)) && !NODE_CRASH_FOOTER.test(line) && !NODE_EMITTED_AT.test(line)
+  );
 }

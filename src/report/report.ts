@@ -8,9 +8,7 @@ import {
   sortObligations,
 } from '../../checkers/core/obligations/obligation.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
-import type { ServerError } from '../features/services/report/server-errors.js';
 import { groupByKey } from '../support/collections.js';
-import { pluralize } from '../support/pluralize.js';
 import { quoteShellWord } from './escape.js';
 import type { ViolationExplanation } from './explanation/step.js';
 
@@ -41,12 +39,8 @@ export interface Report {
   seconds?: number;
   /** The flags that `touchstone show` needs to find the same violations as this report. */
   showFlags?: readonly string[];
-  /** Set for a simulated cluster: the arguments with which `touchstone replay` repeats this run. */
-  replayArguments?: readonly string[];
   /** Whether a node or client is the user's program, whose output is saved next to the history. */
   hasUserPrograms?: boolean;
-  /** Whether the run was of a whole program. It has no operations, and a violation may quote its last lines. */
-  isWholeProgram?: boolean;
   /** Whether the native simulator ran a node. */
   isNative?: boolean;
   /** A history that is checked without being run is expected to pass. */
@@ -58,8 +52,6 @@ export interface Report {
   checks: readonly Verdict[];
   /** What led to the first violations. Absent if there are none, or if there is no history. */
   explanations?: readonly ViolationExplanation[];
-  /** The trials behind the comparison's warnings about server errors. Absent if there are none. */
-  serverErrors?: readonly ServerError[];
   /** What was asked for, and what became of it. Absent if the input was unreadable. */
   obligations?: readonly Obligation[];
   /** Names of the checkers that ran by default and found nothing to check. */
@@ -72,14 +64,8 @@ export interface Report {
   onTrust?: readonly string[];
   /** What the run exercised. Absent if there is no history. */
   exercise?: RunExercise | undefined;
-  /** For an assignment output: how many of its balances, outcomes and other values were compared. */
-  valuesCompared?: number;
   /** Set for Maelstrom's workloads and for scenarios with targets. */
   statistics?: MaelstromStatistics | undefined;
-  /** A benchmark's figures by name, which become CSV columns and JUnit properties. */
-  metrics?: Readonly<Record<string, string>>;
-  /** The lines that the assignment's program would print at the end. Absent if they would be too many. */
-  assignmentOutput?: readonly string[];
   /** The expectations about steps and final state that were not met. */
   unmet: readonly { where: string; summary: string; events: readonly number[]; requirement?: string }[];
   /** Why the run could not complete: the harness or broker failed, or a node never replied to `init`. */
@@ -90,23 +76,80 @@ export interface Report {
   silent?: string;
   /** True if `because` begins with that sentence. */
   blamesSilence?: boolean;
+  /** What features add. */
+  sections?: readonly ReportSection[];
   /** The command that starts Touchstone from the user's directory, such as `npx touchstone`. */
   program: readonly string[];
   /** The arguments to `program` that reproduce this report. */
   again: readonly string[];
 }
 
+/** What a feature adds to a report, as plain data, so that it can come from a worker. The feature may keep further fields in it. */
+export interface ReportSection {
+  name: string;
+  /** Sentences on the extent of the result. */
+  caveats?: readonly string[];
+  /** Lines that a full report prints below its statistics. */
+  output?: readonly string[];
+  /** They do not affect the verdict, but even a passing run gets a page for them. */
+  warnings?: readonly ReportWarning[];
+  /** Lines that the screen of a violation offers before the usual commands. */
+  commands?: readonly string[];
+  /** The parts of the terminal's report that do not apply. With `inspect`, the screen of a failure offers a rerun instead. */
+  omits?: readonly ('statistics' | 'exercise' | 'throughput' | 'inspect')[];
+  /** Whether the reason for the verdict may go on with lines of a program's output, which must not be wrapped. */
+  quotesOutput?: boolean;
+  /** Further keys of the run in `--json`. */
+  json?: Readonly<Record<string, unknown>>;
+  /** Further CSV columns and JUnit properties. */
+  columns?: Readonly<Record<string, string>>;
+}
+
+export interface ReportWarning {
+  /** An overview lists the warnings of its runs by topic. `id` is that of the topic's section on a run's page. */
+  topic: { id: string; title: string };
+  /** One sentence for that list. */
+  brief: string;
+  /** The terminal prints `text`, and then `lines` without wrapping them. */
+  text: string;
+  lines: readonly string[];
+}
+
+export function findSection<Section extends ReportSection>(
+  { sections = [] }: Pick<Report, 'sections'>,
+  name: Section['name'],
+): Section | undefined {
+  return sections.find((one): one is Section => one.name === name);
+}
+
+export function withSections(report: Report, ...added: ReportSection[]): Report {
+  return { ...report, sections: [...(report.sections ?? []), ...added] };
+}
+
+type SectionList = 'caveats' | 'output' | 'warnings' | 'commands' | 'omits';
+
+/** Concatenates one list of all sections. */
+export function listInSections<List extends SectionList>({ sections = [] }: Report, list: List) {
+  return sections.flatMap<NonNullable<ReportSection[List]>[number]>((one) => one[list] ?? []);
+}
+
+export function mergeSections<Table extends 'json' | 'columns'>(
+  { sections = [] }: Report,
+  table: Table,
+): NonNullable<ReportSection[Table]> {
+  return Object.assign({}, ...sections.map((one) => one[table]));
+}
+
 /** Returns the sentences that qualify a result without changing it: its extent, assumed properties and warnings. */
 export function caveatsOf(report: Report): string[] {
-  const { onTrust = [], remarks = [], obligations = [], valuesCompared, broken, exercise, verdict, where } = report;
+  const { onTrust = [], remarks = [], obligations = [], broken, exercise, verdict, where } = report;
   // What a run has not exercised only distracts from the reason why it never began.
   if (broken !== undefined && exercise && exercise.operations.due === exercise.operations.neverStarted) return [];
   const assumed = onTrust.length === 0 ? [] : [`Assumed, not checked: ${onTrust.join('; ')}.`];
-  const compared =
-    valuesCompared === undefined ? [] : [`Compared ${pluralize(valuesCompared, 'value')} of the output.`];
+  const extent = listInSections(report, 'caveats');
   const isUndecided = verdict === 'unknown' && broken === undefined && where !== IMPORTED_WHERE;
   const notes = remarks.map((text) => `Note: ${text}.`);
-  return [...(isUndecided ? formatOpenObligations(obligations) : []), ...compared, ...assumed, ...notes];
+  return [...(isUndecided ? formatOpenObligations(obligations) : []), ...extent, ...assumed, ...notes];
 }
 
 const MAX_OPEN_OBLIGATIONS = 3;

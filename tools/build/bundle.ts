@@ -42,10 +42,13 @@ export function bundleLinks(): Promise<BuiltFile[]> {
   });
 }
 
-/** Bundles the timeline script that is embedded in every HTML report. */
+/** Bundles the timeline script that is embedded in every HTML report, followed by the scripts of the features. */
 export function bundleTimeline(): Promise<BuiltFile[]> {
+  const ofFeatures = globSync('src/features/*/report/timeline/main.ts', { cwd: PACKAGE_ROOT }).sort();
+  const imports = ['src/report/html/timeline/main.ts', ...ofFeatures].map((script) => `import './${script}';`);
   return runEsbuild({
-    entryPoints: { timeline: 'src/report/html/timeline/main.ts' },
+    stdin: { contents: imports.join('\n'), resolveDir: PACKAGE_ROOT },
+    entryNames: 'timeline',
     minify: true,
     platform: 'browser',
     target: ['chrome123', 'firefox120', 'safari17.5'],

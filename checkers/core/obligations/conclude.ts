@@ -1,9 +1,8 @@
-import { listTrialObligations } from '../../../src/features/services/compare/obligations.js';
-import { hasTrials } from '../../../src/features/services/compare/trial-results.js';
 import type { History } from '../../../src/history/history.js';
 import { withCheckFields } from '../../../src/history/meaning-view.js';
 import { splitMessageLines } from '../../../src/support/plain-text.js';
 import { describeUnhandledMessage } from '../../diagnosis/unhandled-message.js';
+import { CHECKERS } from '../../registry.js';
 import { measureExercise, type RunExercise } from '../exercise/exercise.js';
 import { countAsPassIfHeld } from '../exercise/hazards.js';
 import { endSentence } from '../findings.js';
@@ -60,7 +59,8 @@ export function concludeRun(
   recorded: History,
   { promises = [], blackBox = false, isSelection = false, author = 'user', planned, amend }: RunVerdictOptions = {},
 ): RunVerdict {
-  const history = hasTrials(recorded) ? recorded : withCheckFields(recorded);
+  const ownRuns = Object.values(CHECKERS).find((checker) => checker.ownRuns?.includes(recorded))?.ownRuns;
+  const history = ownRuns ? recorded : withCheckFields(recorded);
   const checks = verdicts.map((verdict, i) => ({
     ...countAsPassIfHeld(verdict),
     request: requests[i],
@@ -68,9 +68,8 @@ export function concludeRun(
   }));
   const exercise = measureExercise(history, planned);
   const facts: RunFacts = { history, exercise, checks, promises, blackBox, isSelection, author };
-  // Trials roll the state back and provoke refusals, so what holds for a workload does not hold for them.
-  const listed = hasTrials(history)
-    ? [...listTrialObligations(history), ...noteSupervisedExits(history), ...listCheckObligations(facts)]
+  const listed = ownRuns
+    ? [...ownRuns.listObligations(history), ...noteSupervisedExits(history), ...listCheckObligations(facts)]
     : [
         ...requireMatchingNames(facts),
         ...requireKnownResults(history),

@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readTraffic } from '../../features/clusters/report/run-traffic.js';
 import type { CapturedTraffic } from '../../history/exchange.js';
 import type { History } from '../../history/history.js';
 import {
@@ -16,7 +15,7 @@ import type { NodeLog } from '../../report/node-log.js';
 import type { Report } from '../../report/report.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { pluralize } from '../../support/pluralize.js';
-import { readNodeLogs } from './node-logs.js';
+import { readNodeLogs, readTraffic } from './node-logs.js';
 import { isStream, writeOutputFile } from './output-paths.js';
 import { openPageFolder } from './page-folder.js';
 
@@ -108,7 +107,7 @@ function createOverviewBuilder(file: string) {
       entry.details = renderOverviewDetails(report, history);
       detailsSize += entry.details.length;
     }
-    if ((entry.kind === 'pass' && !report.serverErrors) || history === undefined || pages === undefined) return;
+    if ((entry.kind === 'pass' && !entry.warnings?.length) || history === undefined || pages === undefined) return;
     if (isAmongFirst || pagesSize < MAX_PAGES_SIZE) {
       const page = renderPage(report, history);
       pagesSize += page.length;

@@ -1,19 +1,17 @@
 import { lstatSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { KEPT_MEMBERS_FOLDER, listMemberFiles } from '../../features/clusters/members/member-files.js';
-import { ID_PATTERN } from '../../history/event.js';
+import type { CapturedTraffic } from '../../history/exchange.js';
 import type { History } from '../../history/history.js';
-import { listAllMembers } from '../../history/member-lists.js';
 import { MAX_LOG_BYTES } from '../../hosts/process/bounded-log.js';
 import { lineTimesPath, parseLineTimes } from '../../hosts/process/line-times.js';
 import { splitStamp } from '../../hosts/sim/stamped-log.js';
+import { findExplainerJob } from '../../report/explainer.js';
 import type { NodeLog } from '../../report/node-log.js';
 import type { RunResult } from '../../run/result.js';
 
-const MAX_FILES_PER_MEMBER = 10;
-
 /** Finds the logs that a run left beside its history. A history that was imported, renamed or never saved has none. */
-export function readNodeLogs(path: string | undefined, { header, processes }: History): NodeLog[] {
+export function readNodeLogs(path: string | undefined, history: History): NodeLog[] {
+  const { header, processes } = history;
   if (path === undefined || header.host === 'import' || basename(path) !== 'history.jsonl') return [];
   const [endings, read] =
     header.host === 'sim' ? [['log'], readSimulatedLog] : [['err.log', 'out.log'], readProcessLog];
@@ -23,24 +21,10 @@ export function readNodeLogs(path: string | undefined, { header, processes }: Hi
       ? endings.map((ending) => ({ file: `${participant}.${incarnation}.${ending}`, process }))
       : [],
   );
-  const ofMembers = listAllMembers(header)
-    .filter((member) => ID_PATTERN.test(member))
-    .flatMap((member) => {
-      // A member's adapter has one life, however often the server restarts.
-      const process = processes.findIndex(({ participant }) => participant === member);
-      return listMemberLogs(folder, member).map((file) => ({ file, process, member }));
-    });
-  return [...ofMembers, ...ofProcesses]
+  const others = findExplainerJob(history, 'listLogs')?.(folder, history) ?? [];
+  return [...others, ...ofProcesses]
     .filter(({ file }) => isLogFile(join(folder, file)))
     .map((log) => ({ ...log, read: () => read(join(folder, log.file)) }));
-}
-
-/** Returns the paths of a member's output and of the log files that were kept, relative to the run's folder. */
-function listMemberLogs(folder: string, member: string): string[] {
-  const kept = join(KEPT_MEMBERS_FOLDER, member);
-  const isFolder = lstatSync(join(folder, KEPT_MEMBERS_FOLDER), { throwIfNoEntry: false })?.isDirectory();
-  const logs = isFolder ? listMemberFiles(join(folder, kept)).filter(({ isLog }) => isLog) : [];
-  return [`${member}.member.log`, ...logs.slice(0, MAX_FILES_PER_MEMBER).map(({ path }) => join(kept, path))];
 }
 
 /** Returns the logs of a run. A simulation has them in memory, whether or not it was saved. */
@@ -57,6 +41,20 @@ export function nodeLogsOfRun(
     if (file !== undefined) return [{ file, process, member: node, read }];
     return process < 0 ? [] : [{ file: `${node}.${incarnation}.log`, process, read }];
   });
+}
+
+/** Finds the traffic that a run left beside its history. Returns undefined if there is none that can be read. */
+export function readTraffic(path: string | undefined, history: History): CapturedTraffic | undefined {
+  if (path === undefined || basename(path) !== 'history.jsonl') return undefined;
+  return findExplainerJob(history, 'traffic')?.read(dirname(path));
+}
+
+/** Returns the traffic of a run, whether or not it was saved. */
+export function trafficOfRun(
+  { traffic, history: path }: Pick<RunResult, 'traffic' | 'history'>,
+  history: History,
+): CapturedTraffic | undefined {
+  return traffic ?? readTraffic(path, history);
 }
 
 function readSimulatedLog(path: string): ReturnType<NodeLog['read']> {

@@ -1,24 +1,24 @@
 import { reportedStatisticsOf } from '../../../checkers/analysis/maelstrom-statistics.js';
 import { quoteMemberError } from '../../../checkers/core/member-output.js';
-import { hasServerErrorNote } from '../../../checkers/core/verdict.js';
-import { describeRepeatedLine } from '../../features/clusters/report/log-steps.js';
-import { trafficOfRun } from '../../features/clusters/report/run-traffic.js';
-import { explainCertificateDate } from '../../features/clusters/supervision/certificate-date.js';
-import { findUntrustedSettings } from '../../features/clusters/supervision/foreign-config.js';
-import { comparedValuesOf } from '../../features/courses/program/output-notes.js';
-import { programOf } from '../../features/courses/program/section.js';
-import { addUnmatchedPatterns } from '../../features/courses/program/unmatched-patterns.js';
-import { explainServerErrors } from '../../features/services/report/server-errors.js';
-import { traitsOf } from '../../history/traits.js';
+import type { History } from '../../history/history.js';
+import { type Explainer, listExplainers, listHistorySections } from '../../report/explainer.js';
 import { explainChecks } from '../../report/explanation/explain.js';
 import type { Report } from '../../report/report.js';
+import { withSections } from '../../report/report.js';
 import { systemReference } from '../../run/open-system.js';
 import type { RunResult } from '../../run/result.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { locateObligations } from '../../scenario/source-lines.js';
-import { formatFlow } from '../../scenario/yaml/writer.js';
-import { formatOptions } from '../options/run-request.js';
-import { nodeLogsOfRun } from '../reports/node-logs.js';
+import { nodeLogsOfRun, trafficOfRun } from '../reports/node-logs.js';
+
+/** The jobs of an explainer that need the scenario, and so are done only for a run. */
+export interface RunExplainer extends Explainer {
+  amendRunReport?(report: Report, result: RunResult, history: History): Report;
+  /** Returns lines for the full report of a run on the terminal. No other report pays for them. */
+  formatFinalState?(scenario: Scenario, history: History): string[];
+}
+
+const listRunExplainers: (history: History) => RunExplainer[] = listExplainers;
 
 /** Builds the report for a completed run. */
 export function buildRunReport(
@@ -32,7 +32,7 @@ export function buildRunReport(
   // `show` runs a system's own checkers only if it is given the file.
   const needsFile = definition.file !== undefined && (definition.checkers ?? []).length > 0;
   const statistics = result.log && reportedStatisticsOf(result.log);
-  return {
+  let report: Report = {
     scenario: scenario.name,
     system: scenario.system,
     nodes: scenario.nodes.map(({ id }) => id),
@@ -48,52 +48,29 @@ export function buildRunReport(
       log && {
         explanations: explainChecks(log, result.checks, nodeLogsOfRun(result, log), trafficOfRun(result, log)),
       }),
-    ...(log &&
-      hasServerErrorNote(result.checks) && {
-        serverErrors: explainServerErrors(log, result.checks, nodeLogsOfRun(result, log), trafficOfRun(result, log)),
-      }),
     obligations: locateObligations(verdict.obligations, scenario),
     notExercised: verdict.notExercised,
-    remarks: [
-      ...(verdict.verdict === 'unknown' && log ? describeRepeatedLine(log, nodeLogsOfRun(result, log)) : []),
-      ...addUnmatchedPatterns(verdict.remarks, result),
-      ...listOldFileRemarks(result),
-      ...listDateRemarks(result),
-      ...listMutantRemarks(result),
-    ],
+    remarks: verdict.remarks,
     ...(verdict.verdict === 'fail' && log && { printedException: quoteMemberError(log)?.text }),
     onTrust: verdict.onTrust,
     exercise: verdict.exercise,
-    ...(log && comparedValuesOf(log) !== undefined && { valuesCompared: comparedValuesOf(log) }),
-    ...(programOf(scenario) && { isWholeProgram: true }),
+    ...(log && { sections: listHistorySections(log) }),
     unmet: result.unmet,
     ...(statistics && { statistics }),
     ...(broken !== undefined && { broken }),
     ...(silent !== undefined && { silent, blamesSilence: verdict.because === silent || isExplainedBySilence(result) }),
     ...(needsFile && { showFlags: ['--system', systemReference(definition)] }),
-    ...(traitsOf(definition.spec).allowsInspection &&
-      result.host === 'sim' &&
-      history && { replayArguments: [history, ...listReplayFlags(scenario)] }),
     program,
     again,
   };
+  for (const explainer of log ? listRunExplainers(log) : [])
+    report = explainer.amendRunReport?.(report, result, log!) ?? report;
+  return { ...report, remarks: [...report.remarks!, ...listOldFileRemarks(result), ...listMutantRemarks(result)] };
 }
 
-function listReplayFlags(scenario: Scenario): string[] {
-  const config = Object.entries(findUntrustedSettings(scenario, scenario.config)).map(
-    ([key, value]) => `${key}=${formatFlow(value)}`,
-  );
-  return formatOptions({ system: systemReference(scenario.definition), config }, ['system', 'config']);
-}
-
-/** The reason why a run is broken has this remark already. */
-function listDateRemarks({ log, verdict, checks, broken, output = [] }: RunResult): string[] {
-  if (log?.header.native === undefined || verdict.verdict === 'pass' || broken !== undefined) return [];
-  const remark = explainCertificateDate(log.header, [
-    JSON.stringify([verdict, checks]),
-    ...output.map(({ text }) => text),
-  ]);
-  return remark === undefined ? [] : [remark];
+export function withFinalState(report: Report, scenario: Scenario, history: History): Report {
+  const output = listRunExplainers(history).flatMap((one) => one.formatFinalState?.(scenario, history) ?? []);
+  return withSections(report, { name: 'final state', output });
 }
 
 /** A mutant has a bug, so a pass shows a gap in the scenario. */

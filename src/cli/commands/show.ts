@@ -1,16 +1,13 @@
 import type { CheckSelection } from '../../app/check-selection.js';
 import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.js';
 import { parseEventRange, parseIntegerFlag } from '../../app/options/numbers.js';
-import { readNodeLogs } from '../../app/reports/node-logs.js';
+import { readNodeLogs, readTraffic } from '../../app/reports/node-logs.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
-import { CLIENTS_LANE } from '../../features/clusters/report/exchange-text.js';
-import { readTraffic } from '../../features/clusters/report/run-traffic.js';
-import { computeNodeCounters } from '../../features/courses/counters/node-counters.js';
-import { formatNodeCounters } from '../../features/courses/counters/table.js';
 import type { History } from '../../history/history.js';
 import { listServers } from '../../history/member-lists.js';
 import { rememberHistorySecrets } from '../../history/output-masking.js';
-import { escapeTerminal, stringifySafely } from '../../report/escape.js';
+import { escapeTerminal } from '../../report/escape.js';
+import { CLIENTS_LANE } from '../../report/exchange-text.js';
 import { explainAmong } from '../../report/explanation/explain.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
 import {
@@ -25,6 +22,7 @@ import { formatRunListing } from '../../report/terminal/run-listing.js';
 import { countViolations, numberViolations } from '../../report/violations.js';
 import { pluralize } from '../../support/pluralize.js';
 import type { AddCommand } from '../command.js';
+import { setExtensibleAction } from '../command-extension.js';
 import { type CliConsole, layoutFor } from '../console.js';
 import {
   addLogFlags,
@@ -37,13 +35,11 @@ import {
   validateCheckFlags,
 } from '../flags/check-flags.js';
 
-interface ShowFlags extends CheckFlags {
+export interface ShowFlags extends CheckFlags {
   events?: string;
   node?: string;
   txn?: string;
   violation?: string;
-  counters?: boolean;
-  json?: boolean;
   traffic?: boolean;
   logs?: boolean;
   verbose?: boolean;
@@ -64,50 +60,53 @@ export const addShowCommand: AddCommand = (program, console, finish) => {
     .option(
       '--verbose',
       'with --traffic or --logs, print handshakes and idle polls too, and cut no line; with --violation, print all steps',
-    )
-    .option('--counters', 'print the performance counters of every node, or of the one given with --node')
-    .option('--json', 'with --counters, print JSON instead of a table')
-    .option(...CHECK_OPTIONS.checker)
-    .option(...CHECK_OPTIONS.system);
-  addLogFlags(command)
-    .addHelpText('after', HELP)
-    .action(async (file: string, options: ShowFlags) => {
-      const number =
-        options.violation === undefined ? undefined : parseIntegerFlag('--violation', options.violation, 1);
-      if (number !== undefined && (options.events ?? options.node ?? options.txn) !== undefined)
-        throw new UsageError('--violation cannot be combined with --events, --node or --txn.');
-      if (options.counters && (options.events ?? options.txn ?? options.violation) !== undefined)
-        throw new UsageError('--counters cannot be combined with --events, --txn or --violation.');
-      const isListing = options.traffic || options.logs;
-      if (isListing && (options.txn ?? options.violation ?? options.counters) !== undefined)
-        throw new UsageError('--traffic and --logs cannot be combined with --txn, --violation or --counters.');
-      if (options.verbose && !isListing && number === undefined)
-        throw new UsageError('--verbose requires --traffic, --logs or --violation.');
-      if (options.json && !options.counters)
-        throw new UsageError('--json requires --counters. For the verdicts as JSON, use "check --json".');
-      const events = options.events === undefined ? undefined : parseEventRange('--events', options.events);
-      validateCheckFlags(options);
-      const checkSelection = await parseCheckFlags(options);
-      const history = readLogWithFlags(file, options);
-      printImportWarnings(history, file, console, options);
-      rememberHistorySecrets(history);
-      const lines = isListing
-        ? showListing(history, file, options, events, console)
-        : options.counters
-          ? showCounters(history, options, console)
-          : number !== undefined
-            ? showViolation(history, file, number, checkSelection, {
-                ...showLayout(console),
-                isVerbose: options.verbose,
-              })
-            : events === undefined && options.node === undefined && options.txn === undefined
-              ? showOverview(history, file, checkSelection, options, console)
-              : showEvents(history, { ...(events && { events }), ...eventFilterOf(options) }, console);
-      for (const line of lines) console.out(`${line}\n`);
-      if (history.ending === 'torn') console.err('This history is truncated: it ends before its seal.\n');
-      finish(0);
-    });
+    );
+  setExtensibleAction(command, console, finish, show);
+  addLogFlags(command.option(...CHECK_OPTIONS.checker).option(...CHECK_OPTIONS.system)).addHelpText('after', HELP);
 };
+
+async function show([file]: readonly string[], options: ShowFlags, console: CliConsole): Promise<number> {
+  const number = options.violation === undefined ? undefined : parseIntegerFlag('--violation', options.violation, 1);
+  if (number !== undefined && (options.events ?? options.node ?? options.txn) !== undefined)
+    throw new UsageError('--violation cannot be combined with --events, --node or --txn.');
+  ensureListingStandsAlone(options, options.txn ?? options.violation);
+  const events = options.events === undefined ? undefined : parseEventRange('--events', options.events);
+  return printAboutHistory(file, options, console, (history, checkSelection) => {
+    if (options.traffic || options.logs) return showListing(history, file, options, events, console);
+    if (number !== undefined) {
+      const layout = { ...showLayout(console), isVerbose: options.verbose };
+      return showViolation(history, file, number, checkSelection, layout);
+    }
+    return events === undefined && options.node === undefined && options.txn === undefined
+      ? showOverview(history, file, checkSelection, options, console)
+      : showEvents(history, { ...(events && { events }), ...eventFilterOf(options) }, console);
+  });
+}
+
+/** Throws UsageError if a listing is combined with `other`, or if nothing that is shown has a verbose form. */
+export function ensureListingStandsAlone({ traffic, logs, verbose, violation }: ShowFlags, other: unknown): void {
+  if ((traffic || logs) && other !== undefined)
+    throw new UsageError('--traffic and --logs cannot be combined with --txn, --violation or --counters.');
+  if (verbose && !traffic && !logs && violation === undefined)
+    throw new UsageError('--verbose requires --traffic, --logs or --violation.');
+}
+
+/** Reads the history, prints the lines that `format` makes of it, and returns the exit code. */
+export async function printAboutHistory(
+  file: string,
+  options: ShowFlags,
+  console: CliConsole,
+  format: (history: History, checkSelection: CheckSelection) => Iterable<string>,
+): Promise<number> {
+  validateCheckFlags(options);
+  const checkSelection = await parseCheckFlags(options);
+  const history = readLogWithFlags(file, options);
+  printImportWarnings(history, file, console, options);
+  rememberHistorySecrets(history);
+  for (const line of format(history, checkSelection)) console.out(`${line}\n`);
+  if (history.ending === 'torn') console.err('This history is truncated: it ends before its seal.\n');
+  return 0;
+}
 
 const HELP = `
 Examples:
@@ -124,15 +123,6 @@ further violations of the same rules follow.
 
 function eventFilterOf({ node, txn }: ShowFlags): EventFilter {
   return { ...(node !== undefined && { node }), ...(txn !== undefined && { txn }) };
-}
-
-function showCounters(history: History, { node, json }: ShowFlags, console: CliConsole): string[] {
-  const { nodes } = history.header;
-  if (nodes.length === 0) throw new UsageError('this history names no nodes, so it has no counters.');
-  if (node !== undefined && !nodes.includes(node)) throw unknownValueError('node', node, nodes);
-  const counters = computeNodeCounters(history).filter((one) => node === undefined || one.node === node);
-  if (json) return [stringifySafely({ counters }, 2)];
-  return formatNodeCounters(counters, showLayout(console).width).map(escapeTerminal);
 }
 
 function showViolation(
@@ -226,7 +216,7 @@ function showOverview(
 }
 
 /** Piped output is usually searched, so its lines are cut at a larger width. */
-function showLayout(console: CliConsole): TextLayout {
+export function showLayout(console: CliConsole): TextLayout {
   const layout = layoutFor(console, 'out');
   return layout.isTerminal ? layout : { ...layout, width: 200 };
 }

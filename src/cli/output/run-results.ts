@@ -2,7 +2,7 @@ import { EXIT } from '../../app/exit-code.js';
 import type { RunRequest } from '../../app/options/run-request.js';
 import { executeRuns, type FinishedRun, type RunObserver } from '../../app/run/execute-runs.js';
 import type { PlannedRun } from '../../app/run/plan-runs.js';
-import { finalAssignmentOutput } from '../../features/courses/inputs/input-scenario.js';
+import { withFinalState } from '../../app/run/run-report.js';
 import { formatBriefResult, renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import { pluralize } from '../../support/pluralize.js';
 import { type CliConsole, contextOf } from '../console.js';
@@ -28,10 +28,10 @@ export async function runScenarios(
     if (errorText !== undefined) console.err(errorText);
     else if (isBrief) print(formatBriefResult(report, layout));
     else {
-      const assignmentOutput = history === undefined ? [] : finalAssignmentOutput(planned[index]!.scenario, history);
+      const full = history === undefined ? report : withFinalState(report, planned[index]!.scenario, history);
       const before = codes.length > 0 ? '\n' : '';
       const after = planned.length > codes.length + 1 ? '\n' : '';
-      print(`${before}${renderTerminalReport({ ...report, assignmentOutput }, history, layout)}${after}`);
+      print(`${before}${renderTerminalReport(full, history, layout)}${after}`);
     }
     reports.add(report, history, code);
   }

@@ -4,11 +4,13 @@ import { gracefulRestart, groupFailover, operatorAction, replace, upgrade, wipe 
 import { outsideCommand, proxyCut, proxyStall } from './faults/outside.js';
 import { membersSection } from './members/section.js';
 import { outsideSection } from './outside/section.js';
+import { membersExplainer } from './report/explainer.js';
 import { initDatabase, initTemplate } from './starters/init-flags.js';
 import { membersTestbed } from './testbed/members-testbed.js';
 
 export const clustersFeature: Feature = {
   name: 'clusters',
+  explainers: [membersExplainer],
   sections: [membersSection, outsideSection],
   testbeds: [membersTestbed],
   faults: [

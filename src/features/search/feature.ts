@@ -1,8 +1,10 @@
 import type { Feature } from '../../feature.js';
 import { keptSection } from './kept/section.js';
+import { replayExplainer } from './replay/state-command.js';
 
 export const searchFeature: Feature = {
   name: 'search',
+  explainers: [replayExplainer],
   sections: [keptSection],
   commands: [
     {

@@ -7,7 +7,14 @@ import type { RequirementResult } from '../../conform/report/requirements.js';
 import { pluralize } from '../../support/pluralize.js';
 import { escapeXml, escapeXmlData } from '../escape.js';
 import { deriveReportOutcome } from '../outcome.js';
-import { caveatsOf, formatExpectedVerdict, type Report, reportTitle, rerunCommandOf } from '../report.js';
+import {
+  caveatsOf,
+  formatExpectedVerdict,
+  mergeSections,
+  type Report,
+  reportTitle,
+  rerunCommandOf,
+} from '../report.js';
 import { explainUnknown, formatUncheckedRules } from '../terminal/check-table.js';
 import { renderTerminalReport } from '../terminal/terminal-report.js';
 import { countViolations } from '../violations.js';
@@ -156,7 +163,7 @@ function renderSuite(report: Report, name: string, options: CaseOptions): { text
     ...(report.system !== '' && { system: report.system, seed: report.seed }),
     ...(report.history !== undefined && { history: report.history }),
     again: rerunCommandOf(report),
-    ...report.metrics,
+    ...mergeSections(report, 'columns'),
   };
   const text = [
     `  <testsuite ${attributes}>`,

@@ -2,7 +2,7 @@ import { createRequire } from 'node:module';
 import { maskReportText } from '../../history/output-masking.js';
 import { escapeTerminalData } from '../escape.js';
 import { deriveReportOutcome, type ReportOutcome } from '../outcome.js';
-import { type Report, reportTitle } from '../report.js';
+import { mergeSections, type Report, reportTitle } from '../report.js';
 import { countViolations, numberViolations } from '../violations.js';
 import type { SkippedSuite } from './junit.js';
 
@@ -38,9 +38,9 @@ const COLUMNS = ['name', 'verdict', 'rule', 'sentence', 'line'] as const;
 
 /** Renders RFC 4180 CSV with a header row. Formulas, and control characters other than line feeds, are escaped. */
 export function renderCsv(reports: readonly Report[], skipped: readonly SkippedSuite[] = []): string {
-  const columns = [...COLUMNS, ...Object.keys(reports[0]?.metrics ?? {})];
+  const columns = [...COLUMNS, ...Object.keys(reports[0] ? mergeSections(reports[0], 'columns') : {})];
   const records: Record<string, string>[] = [
-    ...reports.map((report) => ({ ...report.metrics, ...toTableRow(report) })),
+    ...reports.map((report) => ({ ...mergeSections(report, 'columns'), ...toTableRow(report) })),
     ...skipped.map(({ name, why }) => ({ name: maskReportText(name), verdict: 'skipped', sentence: why })),
   ];
   const rows = records.map((row) => columns.map((column) => escapeCsvCell(row[column] ?? '')));

@@ -121,3 +121,14 @@ function mergeFaults(history: History, lines: readonly DiagramRow[]): DiagramRow
   }
   return merged;
 }
+
+/**
+ * Returns the place of an exchange among the events, as a fraction. It follows the events of its instant, but precedes a
+ * fault that begins then, because a member that has crashed sends nothing.
+ */
+export function placeExchange(history: History, time: number): number {
+  const later = history.time.findIndex(
+    (one, row) => one > time || (one === time && kindNameAt(history, row) === 'fault begin'),
+  );
+  return (later < 0 ? history.length : later) - 0.5;
+}

@@ -1,9 +1,4 @@
 import type { Verdict, Violation } from '../../../checkers/core/verdict.js';
-import { selectLogSteps } from '../../features/clusters/report/log-steps.js';
-import { selectMemberSteps } from '../../features/clusters/report/member-steps.js';
-import { addTraffic, placeExchange } from '../../features/clusters/report/traffic/traffic-story.js';
-import { selectExceptionSteps } from '../../features/services/report/server-errors.js';
-import { selectTrialStory } from '../../features/services/report/trial-story.js';
 import type { CapturedTraffic } from '../../history/exchange.js';
 import type { History } from '../../history/history.js';
 import { nemesisLogOf } from '../../history/nemesis-log.js';
@@ -11,11 +6,13 @@ import { getOrCreate } from '../../support/collections.js';
 import { truncateText } from '../../support/format-text.js';
 import { escapeTerminal } from '../escape.js';
 import { hasRealTimes } from '../event-times.js';
+import { findExplainerJob, type Narration, type RunRecord } from '../explainer.js';
 import { LOG_ROUNDING_NS, type NodeLog } from '../node-log.js';
 import { firstViolationPerRule, type NumberedViolation, stepsInTimeOrder, witnessRowsOf } from '../violations.js';
 import { groupByCause } from './cause-groups.js';
-import { buildDiagramRows, type DiagramRow } from './diagram-rows.js';
+import { buildDiagramRows, type DiagramRow, placeExchange } from './diagram-rows.js';
 import { describeLines, numberLines } from './line-text.js';
+import { selectLogSteps } from './log-steps.js';
 import { findCarrier, kindNameAt, participantAt } from './messages.js';
 import { findNemesisFaults, type NemesisFault } from './nemesis-faults.js';
 import { findInput } from './required-events.js';
@@ -65,22 +62,17 @@ export function explainViolation(
     entry,
     related.map((one) => one.violation),
   );
-  const compared = violation.details?.kind === 'comparison' ? violation.details : undefined;
-  const { story, exchanges, callers, rate } = compared
-    ? selectTrialStory(history, violation, compared, selected, traffic)
-    : addTraffic(history, violation, selected, traffic);
+  const narrate = findExplainerJob(history, 'narrate') ?? narrateWithLogs;
+  const { story, exchanges, asides, rate } = narrate(violation, selected, { history, logs, traffic });
   const recorded = withExchanges(history, withNemesis(history, toSteps(history, story, violation)), exchanges);
-  const [start, end] = compared?.trial.events.map((row) => history.time[row]) ?? [-Infinity, Infinity];
-  // After a fault, errors are expected.
-  const exceptions = compared?.test.list === 'races' ? selectExceptionSteps(history, compared.trial, logs) : [];
-  const steps = [
-    ...(compared ? exceptions : selectMemberSteps(history, violation)),
-    ...(exceptions.length > 0 ? [] : selectLogSteps(history, violation, logs, callers)),
-  ]
-    .filter(({ time = start }) => time >= start && time <= end)
+  const steps = asides
     .reduce((all, line) => insertByTime(history, all, line), recorded)
     .map((step) => ({ ...step, relevance: rate(step) }));
   return { explanation: { violation: number, related: related.map((one) => one.number), steps }, story };
+}
+
+function narrateWithLogs(violation: Violation, story: Story, { history, logs }: RunRecord): Narration {
+  return { story, exchanges: [], asides: selectLogSteps(history, violation, logs), rate: ({ relevance }) => relevance };
 }
 
 function toSteps(history: History, story: Story, violation: Violation): ExplanationStep[] {

@@ -1,6 +1,4 @@
 import type { ViolationStep } from '../../../checkers/core/verdict.js';
-import { listExchangeDetails } from '../../features/clusters/report/exchange-text.js';
-import { placeExchange } from '../../features/clusters/report/traffic/traffic-story.js';
 import type { CapturedTraffic, TrafficExchange } from '../../history/exchange.js';
 import type { History } from '../../history/history.js';
 import { listServers } from '../../history/member-lists.js';
@@ -10,7 +8,8 @@ import { formatThousands, pluralize } from '../../support/pluralize.js';
 import { eventActor } from '../describe-event.js';
 import { escapeTerminal, escapeXml } from '../escape.js';
 import { hasRealTimes } from '../event-times.js';
-import { buildDiagramRows, type DiagramRow } from '../explanation/diagram-rows.js';
+import { listExchangeDetails } from '../exchange-text.js';
+import { buildDiagramRows, type DiagramRow, placeExchange } from '../explanation/diagram-rows.js';
 import { NO_FOCUS } from '../explanation/event-label.js';
 import { faultSpansOf } from '../explanation/faults.js';
 import { describeLines, numberLines } from '../explanation/line-text.js';

@@ -1,7 +1,15 @@
 import type { History } from '../../history/history.js';
 import { escapeXml } from '../escape.js';
 import { deriveReportOutcome, type ReportOutcome } from '../outcome.js';
-import { caveatsOf, describeOrigin, type Report, reportTitle, rerunCommandOf } from '../report.js';
+import {
+  caveatsOf,
+  describeOrigin,
+  listInSections,
+  type Report,
+  type ReportWarning,
+  reportTitle,
+  rerunCommandOf,
+} from '../report.js';
 import { firstViolationPerRule } from '../violations.js';
 import { describeOutcome, renderChecksSection, renderViolationSection, ruleNameOf } from './sections.js';
 
@@ -16,8 +24,8 @@ export interface OverviewRow {
   rerun: string;
   /** The other rules that the run violated. */
   otherRules?: readonly string[];
-  /** One sentence for each warning about a server error, which the run's page explains. */
-  serverErrors?: readonly string[] | undefined;
+  /** The run's page explains them. */
+  warnings?: readonly ReportWarning[];
   /** The URL of the run's own page. */
   link?: string | undefined;
   /** HTML that the row expands to. */
@@ -52,7 +60,7 @@ export function createOverviewEntry(report: Report): OverviewEntry {
     sentence: rule === undefined ? describeOutcome(report) : summaries.get(rule)!,
     rerun: rerunCommandOf(report),
     otherRules: [...summaries.keys()].filter((other) => other !== rule),
-    serverErrors: report.serverErrors?.map(({ subject, exception }) => `${subject}: ${exception}`),
+    warnings: listInSections(report, 'warnings'),
     kind,
     rule,
     asExpected: report.asExpected,

@@ -1,6 +1,6 @@
 import { ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import { CHECKERS } from '../../../checkers/registry.js';
-import { SERVER_ERRORS_ID } from '../../features/services/report/comparison-section.js';
+import { groupByKey } from '../../support/collections.js';
 import { truncateText } from '../../support/format-text.js';
 import { formatThousands } from '../../support/pluralize.js';
 import { escapeXml, escapeXmlData } from '../escape.js';
@@ -26,7 +26,7 @@ export function renderOverviewPage(overview: Overview, summary = ''): string {
     fix === undefined ? '' : renderFix(fix),
     ...notes.slice(1).map((note) => `<p class="where">${escapeXml(note)}</p>`),
     chart,
-    renderServerErrorLinks(groups.flatMap(({ rows }) => rows)),
+    renderWarningLinks(groups.flatMap(({ rows }) => rows)),
     groups.length < 3 ? '' : `<ul class="contents">${groups.map(renderContentsItem).join('\n')}</ul>`,
     ...sections,
     '</main>',
@@ -41,17 +41,19 @@ export function linkToOverview(page: string, link: string): string {
   );
 }
 
-/** A run with such a warning has passed, so its row is folded. */
-function renderServerErrorLinks(rows: readonly OverviewRow[]): string {
-  const items = rows.flatMap(({ title, link, serverErrors = [] }) => {
-    const name = link
-      ? `<a href="${escapeXmlData(link)}#${SERVER_ERRORS_ID}">${escapeXml(title)}</a>`
-      : escapeXml(title);
-    return serverErrors.map((text) => `<li>${name}<br><small>${escapeXml(text)}</small></li>`);
-  });
-  return items.length === 0
-    ? ''
-    : `<section id="${SERVER_ERRORS_ID}"><h2>Server errors</h2><ul>${items.join('\n')}</ul></section>`;
+/** A run with a warning may have passed, so its row is folded. */
+function renderWarningLinks(rows: readonly OverviewRow[]): string {
+  const items = rows.flatMap(({ title, link, warnings = [] }) =>
+    warnings.map(({ topic, brief }) => {
+      const name = link ? `<a href="${escapeXmlData(link)}#${topic.id}">${escapeXml(title)}</a>` : escapeXml(title);
+      return { ...topic, html: `<li>${name}<br><small>${escapeXml(brief)}</small></li>` };
+    }),
+  );
+  return Array.from(
+    groupByKey(items, ({ id }) => id),
+    ([id, group]) =>
+      `<section id="${id}"><h2>${escapeXml(group[0].title)}</h2><ul>${group.map(({ html }) => html).join('\n')}</ul></section>`,
+  ).join('\n');
 }
 
 function renderFix({ cause, row, text }: OverviewFix): string {

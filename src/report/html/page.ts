@@ -1,12 +1,5 @@
 import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import { sortByOccurrence } from '../../../checkers/core/violation-order.js';
-import { packTraffic, TRAFFIC_SECTION } from '../../features/clusters/report/traffic-section.js';
-import {
-  renderComparisonSection,
-  renderServerErrorsSection,
-} from '../../features/services/report/comparison-section.js';
-import { explainServerErrors } from '../../features/services/report/server-errors.js';
-import { listDifferingColumns } from '../../features/services/report/trial-lines.js';
 import type { CapturedTraffic } from '../../history/exchange.js';
 import { createHappensBefore } from '../../history/happens-before.js';
 import type { History } from '../../history/history.js';
@@ -14,6 +7,7 @@ import { listAllMembers } from '../../history/member-lists.js';
 import { rememberHistorySecrets } from '../../history/output-masking.js';
 import { traitsOf } from '../../history/traits.js';
 import { escapeXml } from '../escape.js';
+import { findExplainerJob } from '../explainer.js';
 import { groupByCause } from '../explanation/cause-groups.js';
 import { explainViolation } from '../explanation/explain.js';
 import { kindNameAt } from '../explanation/messages.js';
@@ -92,20 +86,21 @@ export function renderHtmlReport(
   );
   const openingFault = findOpeningFault(history, explained[0]?.explanation.steps ?? []);
   const focusTime = history.time[openingFault ?? focus.at(-1) ?? 0] ?? 0;
-  const columns = opening?.details?.kind === 'comparison' ? listDifferingColumns(opening.details) : [];
-  // The page of one violation is an excerpt for sharing.
-  const packed =
-    traffic && violationNumber === undefined ? packTraffic(traffic, new Set(cited), focusTime, columns) : undefined;
-  const comparisons = leading.flatMap(({ violation: { details } }) =>
-    details?.kind === 'comparison' ? renderComparisonSection(history, details, traffic) : [],
-  );
-  const errors = explainServerErrors(history, report.checks, logs, traffic, Infinity);
-  const overview = [...comparisons, renderServerErrorsSection(errors), summary].join('');
+  const added = findExplainerJob(
+    history,
+    'renderPageParts',
+  )?.({
+    ...{ history, logs, traffic, report, opening, focusTime },
+    leading: leading.map(({ violation }) => violation),
+    cited: new Set(cited),
+    isExcerpt: violationNumber !== undefined,
+  });
+  const overview = `${added?.summary ?? ''}${summary}`;
   const views = [
-    ...(overview === '' ? [] : [['summary', comparisons.length > 0 ? 'Comparison' : 'Summary']]),
+    ...(overview === '' ? [] : [['summary', added?.summaryName ?? 'Summary']]),
     ['diagram', featured.length === 0 ? 'First events' : 'Diagram'],
     ['timeline', 'Timeline'],
-    ...(packed === undefined ? [] : [['traffic', 'Traffic']]),
+    ...(added?.view ? [[added.view.id, added.view.name]] : []),
     ...(featured.length === 0 ? [] : [['results', hasNotesSection ? 'Checks and notes' : 'Checks']]),
   ];
   const results = [
@@ -154,8 +149,8 @@ export function renderHtmlReport(
     ),
     featured.length === 0 ? renderFirstEvents(history) : '',
     '</div>',
-    renderTimelineSection(history, { rows, witness, focus, openingFault, logs, traffic: packed }),
-    packed === undefined ? '' : TRAFFIC_SECTION,
+    renderTimelineSection(history, { rows, witness, focus, openingFault, logs, traffic: added?.traffic }),
+    added?.view?.html ?? '',
     ...(featured.length === 0 ? [] : results),
     `</main>${KEY_HINTS}`,
   ];

@@ -1,10 +1,10 @@
 import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import type { Violation } from '../../../checkers/core/verdict.js';
-import { formatComparison, formatWaiverChoices } from '../../features/services/report/comparison-lines.js';
 import { NODE_KINDS } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import { clipWireText } from '../../history/secret-fields.js';
 import { escapeTerminal } from '../escape.js';
+import { formatDetailLines } from '../explainer.js';
 import { type ExplanationStep, isExplainedByTraffic } from '../explanation/step.js';
 import { stepsInTimeOrder } from '../violations.js';
 import { formatEventLine } from './event-line.js';
@@ -67,14 +67,13 @@ export function* formatViolationDetails(
     lines: wrapText(`${i + 1}. `, 3, hasTraffic ? clipWireText(why, Infinity) : why, layout),
     events,
   }));
-  const comparison = formatComparison(violation, layout);
-  const tail = formatWaiverChoices(violation);
+  const { evidence: details = [], choices: tail = [] } = formatDetailLines(violation, layout) ?? {};
   if (hasTraffic && !layout.isVerbose) {
-    head.push(...(comparison.length > 0 ? comparison : evidence.flatMap(({ lines }) => lines)));
+    head.push(...(details.length > 0 ? details : evidence.flatMap(({ lines }) => lines)));
     yield* formatFailureScreen({ head, steps: explanation, tail }, layout).trimEnd().split('\n');
     return;
   }
-  yield* [...head, ...comparison, ...tail];
+  yield* [...head, ...details, ...tail];
   yield palette.dim(`The evidence comes from ${EVIDENCE_SOURCES[violation.vantage] ?? 'the history'}.`);
   yield '';
   for (const step of evidence) {

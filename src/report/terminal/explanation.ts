@@ -1,7 +1,7 @@
 import { findingIdOf } from '../../../checkers/core/finding-id.js';
-import { formatWaiverChoices } from '../../features/services/report/comparison-lines.js';
 import type { History } from '../../history/history.js';
 import { escapeTerminal } from '../escape.js';
+import { formatDetailLines } from '../explainer.js';
 import type { Report } from '../report.js';
 import { firstViolationPerRule } from '../violations.js';
 import { formatCheckTable } from './check-table.js';
@@ -43,7 +43,7 @@ export function formatExplanation(report: Report, history: History, layout: Text
           ...wrapText(`  ${i + 1}. `, 5, why, layout),
           ...[...formatEventList(history, events, layout)].map((line) => `   ${line}`),
         ]),
-        ...formatWaiverChoices(violation),
+        ...(formatDetailLines(violation, layout)?.choices ?? []),
       ]),
     hasCauseSteps(steps) ? formatExplanationSteps(steps, 2, layout) : [],
     formatUnmetExpectations(report, history, layout),

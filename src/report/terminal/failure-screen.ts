@@ -39,28 +39,6 @@ export function joinSections(sections: readonly (readonly string[])[]): string {
     .join('\n\n')}\n`;
 }
 
-/** Offers to look inside a simulated cluster at the last event of the evidence. */
-export function formatStateCommand(
-  program: readonly string[],
-  replayArguments: readonly string[] | undefined,
-  steps: readonly ExplanationStep[],
-): string[] {
-  const event = Math.max(...steps.flatMap(({ proves, events }) => (proves.length > 0 ? events : [])));
-  if (replayArguments === undefined || event < 0) return [];
-  const command = [
-    ...program,
-    'replay',
-    ...replayArguments,
-    '--at',
-    String(event),
-    '--on',
-    'MEMBER',
-    '--exec',
-    'COMMAND',
-  ];
-  return [`state    ${command.map(quoteShellWord).join(' ')}`];
-}
-
 /** Points to all of a run's traffic and logs. */
 export function formatTrafficCommand(program: readonly string[], history: string): string {
   return `traffic  ${[...program, 'show', history, '--traffic', '--logs'].map(quoteShellWord).join(' ')}`;

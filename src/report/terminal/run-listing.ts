@@ -1,10 +1,10 @@
-import { formatExchange, nameMachine } from '../../features/clusters/report/exchange-text.js';
-import { findRoutineExchanges } from '../../features/clusters/report/traffic/routine.js';
 import type { CapturedTraffic } from '../../history/exchange.js';
 import type { History } from '../../history/history.js';
 import { displayWidth, padToWidth, truncateToWidth } from '../../support/display-width.js';
 import { pluralize } from '../../support/pluralize.js';
 import { escapeTerminal } from '../escape.js';
+import { formatExchange, nameMachine } from '../exchange-text.js';
+import { findExplainerJob } from '../explainer.js';
 import { labelEvent } from '../explanation/event-label.js';
 import { faultSpansOf } from '../explanation/faults.js';
 import { participantAt } from '../explanation/messages.js';
@@ -31,7 +31,7 @@ export function* formatRunListing(history: History, { logs, traffic, events, nod
   const to = history.time[events?.[1] ?? -1] ?? Infinity;
   const isInRange = ({ time }: ListedLine) => time >= from - LOG_ROUNDING_NS && time <= to + LOG_ROUNDING_NS;
   const { exchanges = [], omitted = 0 } = traffic ?? {};
-  const routine = layout.isVerbose ? new Set() : findRoutineExchanges(exchanges);
+  const routine = layout.isVerbose ? undefined : findExplainerJob(history, 'traffic')?.findRoutine(exchanges);
   const listed = exchanges
     .flatMap((exchange, index) => {
       const ends = [exchange.from, exchange.to].map(nameMachine);
@@ -39,7 +39,7 @@ export function* formatRunListing(history: History, { logs, traffic, events, nod
       return node === undefined || ends.includes(node) ? line : [];
     })
     .filter(isInRange);
-  const shown = listed.filter(({ index }) => !routine.has(index));
+  const shown = listed.filter(({ index }) => !routine?.has(index));
   const printed = logs
     .flatMap((log) => listLogLines(history, log))
     .filter(({ subject }) => node === undefined || subject === node);

@@ -3,13 +3,6 @@ import { matchesExpectedVerdict, violatedRules } from '../../../checkers/core/ex
 import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import { endSentence } from '../../../checkers/core/findings.js';
 import type { Violation } from '../../../checkers/core/verdict.js';
-import { formatThroughput } from '../../features/bench/report/render.js';
-import { measurePacedThroughput } from '../../features/bench/report/throughput.js';
-import {
-  formatComparison,
-  formatServerErrors,
-  formatWaiverChoices,
-} from '../../features/services/report/comparison-lines.js';
 import { formatAccount } from '../../history/account-names.js';
 import type { History } from '../../history/history.js';
 import { traitsOf } from '../../history/traits.js';
@@ -18,6 +11,7 @@ import { splitMessageLines } from '../../support/plain-text.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 import { formatShortProof } from '../certificate.js';
 import { escapeTerminal, quoteShellWord } from '../escape.js';
+import { formatDetailLines } from '../explainer.js';
 import { isExplainedByTraffic } from '../explanation/step.js';
 import { formatElapsed } from '../format.js';
 import { deriveReportOutcome, OUTCOME_LABELS, type ReportOutcome } from '../outcome.js';
@@ -27,11 +21,14 @@ import {
   formatExpectedVerdict,
   formatSeedSuffix,
   formatUnmetExpectation,
+  listInSections,
   type Report,
+  type ReportSection,
   reportTitle,
   rerunCommandOf,
 } from '../report.js';
 import { computeHistoryStatistics } from '../statistics.js';
+import { formatThroughput, measurePacedThroughput } from '../throughput.js';
 import { firstViolationPerRule } from '../violations.js';
 import { formatCheckTable, formatMissingEvidence } from './check-table.js';
 import { formatEventLine } from './event-line.js';
@@ -41,7 +38,6 @@ import {
   type FailureScreen,
   formatFailureScreen,
   formatOtherFindings,
-  formatStateCommand,
   formatTrafficCommand,
   joinSections,
 } from './failure-screen.js';
@@ -65,20 +61,20 @@ export function renderTerminalReport(
   const sections = [
     formatQualifiedHeadline(report, layout),
     formatHeading(report, layout),
-    history === undefined || report.isWholeProgram
+    history === undefined || omits(report, 'statistics')
       ? []
       : [
           ...formatStatistics(history, layout),
           ...formatExercise(report, layout),
           ...formatPace(report, history, layout),
         ],
-    (report.assignmentOutput ?? [])
+    listInSections(report, 'output')
       .filter((line) => line.trim() !== '')
       .flatMap((line) => wrapOnTerminal('  ', 4, line, layout, 2)),
     formatCheckTable(report, layout, ' (--json gives the reasons)'),
     history !== undefined && layout.isVerbose ? formatMissingEvidence(report, history, layout) : [],
     formatViolations(report, history, layout),
-    formatServerErrors(report, layout),
+    formatWarnings(report, layout),
     formatUnmetExpectations(report, history, layout),
     history === undefined || (report.asExpected && report.verdict !== 'fail')
       ? []
@@ -86,6 +82,17 @@ export function renderTerminalReport(
     [...formatHistoryPointers(report), `rerun    ${rerunCommandOf(report)}`],
   ];
   return joinSections(sections);
+}
+
+function omits(report: Report, part: NonNullable<ReportSection['omits']>[number]): boolean {
+  return listInSections(report, 'omits').includes(part);
+}
+
+function formatWarnings(report: Report, layout: TextLayout): string[] {
+  return listInSections(report, 'warnings').flatMap(({ text, lines }) => [
+    ...wrapText('', 2, `WARNING, ${text}`, layout, 0),
+    ...lines.map((line) => `  ${escapeTerminal(line)}`),
+  ]);
 }
 
 /** Whether a report is a failure that is cut to one screen. Other outcomes need their checks to be understood. */
@@ -99,6 +106,7 @@ function buildFailureScreen(report: Report, history: History | undefined, layout
   const unmet = [...report.unmet];
   const first = deriveReportOutcome(report).kind === 'fail' ? violations.shift() : undefined;
   const steps = (first && report.explanations?.[0]?.steps) ?? [];
+  const details = first && formatDetailLines(first.violation, layout);
   const evidence =
     first === undefined
       ? formatEvents(history, unmet.shift()?.events ?? [], layout)
@@ -120,13 +128,13 @@ function buildFailureScreen(report: Report, history: History | undefined, layout
       ...(history === undefined ? [] : describeStalls(history)).flatMap((line) =>
         wrapText('stall    ', 9, line, layout),
       ),
-      ...(first ? formatComparison(first.violation, layout) : []),
+      ...(details?.evidence ?? []),
     ],
     steps,
     tail: [
-      ...(first ? formatWaiverChoices(first.violation) : []),
+      ...(details?.choices ?? []),
       ...formatOtherFindings(others, layout),
-      ...formatStateCommand(report.program, report.replayArguments, steps),
+      ...(first ? listInSections(report, 'commands') : []),
       ...formatNextCommand(report, isExplainedByTraffic(steps)),
     ],
   };
@@ -135,8 +143,7 @@ function buildFailureScreen(report: Report, history: History | undefined, layout
 /** `show` says more about a history than a second check, and the library's scenario objects have no command to rerun. */
 function formatNextCommand(report: Report, hasTraffic: boolean): string[] {
   const { history, again } = report;
-  const isAssignmentOutput = report.valuesCompared !== undefined;
-  const canRerun = again.length > 0 && (again[0] !== 'check' || isAssignmentOutput);
+  const canRerun = again.length > 0 && (again[0] !== 'check' || omits(report, 'inspect'));
   const inspect = formatInspectCommand(report);
   const traffic = hasTraffic && history !== undefined ? [formatTrafficCommand(report.program, history)] : [];
   if (!canRerun && inspect.length > 0) return [...traffic, ...inspect];
@@ -193,7 +200,8 @@ export function formatHeadline(report: Report, layout: TextLayout): string[] {
     if (unmet.length > 0) details.push(`The run also has ${pluralize(unmet.length, 'unmet expectation')}.`);
   }
   const qualifier = kind !== 'missed' && onTrust.length > 0 ? ' (black box)' : '';
-  const [sentence, ...output] = report.isWholeProgram ? splitMessageLines(summary) : [summary];
+  const quotesOutput = report.sections?.some((one) => one.quotesOutput);
+  const [sentence, ...output] = quotesOutput ? splitMessageLines(summary) : [summary];
   const text = output.length > 0 ? sentence! : endSentence(kind === 'pass' ? describePass(report) : summary);
   return [
     ...formatLabeledLine(kind, `${label}${qualifier}`, text, layout),
@@ -285,17 +293,16 @@ export function formatStatistics(history: History, layout: TextLayout): string[]
   return lines.flatMap((line) => wrapText('  ', 4, line, layout, 2));
 }
 
-/** An assignment output has no operations of its own to account for, and states how many values were compared. */
-function formatExercise({ exercise, valuesCompared }: Report, layout: TextLayout): string[] {
-  const line = exercise && valuesCompared === undefined ? formatExerciseLine(exercise) : undefined;
+function formatExercise(report: Report, layout: TextLayout): string[] {
+  const line = report.exercise && !omits(report, 'exercise') ? formatExerciseLine(report.exercise) : undefined;
   return line === undefined ? [] : wrapOnTerminal('  ', 4, line, layout, 2);
 }
 
-/** Formats the throughput of a workload with a rate. A benchmark has metrics, and prints them itself. */
-function formatPace({ metrics }: Report, history: History, layout: TextLayout): string[] {
+/** Formats the throughput of a workload with a rate. */
+function formatPace(report: Report, history: History, layout: TextLayout): string[] {
   // Errors are ordinary results in Maelstrom's workloads, so successes per second would understate the rate.
   if (traitsOf(history.header.spec).toleratesErrors) return [];
-  const throughput = metrics === undefined ? measurePacedThroughput(history) : undefined;
+  const throughput = omits(report, 'throughput') ? undefined : measurePacedThroughput(history);
   return throughput === undefined ? [] : wrapText('  ', 4, `throughput: ${formatThroughput(throughput)}`, layout, 2);
 }
 
@@ -309,12 +316,13 @@ function formatViolations(report: Report, history: History | undefined, layout: 
   const first = report.explanations?.[0];
   const lines = all.slice(0, MAX_VIOLATIONS).flatMap(({ checker, violation, number, more }) => {
     const name = escapeTerminal(findingIdOf(checker, violation));
+    const { evidence = [], choices = [] } = formatDetailLines(violation, layout) ?? {};
     const others = more > 0 ? layout.palette.dim(`  and ${more} more like it`) : '';
     return [
       `  ${layout.palette.bad(`${number}. ${name}`)}${others}`,
       ...wrapText('     ', 5, violation.summary, layout),
       ...formatShortProof(report.checks, checker, violation).flatMap((line) => wrapText('     ', 7, line, layout)),
-      ...[...formatComparison(violation, layout), ...formatWaiverChoices(violation)].map((line) => `     ${line}`),
+      ...[...evidence, ...choices].map((line) => `     ${line}`),
       ...(number === first?.violation && hasCauseSteps(first.steps)
         ? formatExplanationSteps(first.steps, 5, layout)
         : formatEvents(history, violation.events, layout, selectShownEvents(checker, violation))),

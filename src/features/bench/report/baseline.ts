@@ -1,4 +1,4 @@
-import type { MeasuredOperation } from './operations.js';
+import type { MeasuredOperation } from '../../../report/measured-operations.js';
 
 export type TimedOutcome = Pick<MeasuredOperation, 'start' | 'end' | 'outcome'>;
 

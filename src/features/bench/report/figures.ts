@@ -1,3 +1,5 @@
+import type { OperationKind } from '../../../report/measured-operations.js';
+
 /** The figures of a benchmark, as `bench --json` prints them. They exclude the warm-up. */
 export interface BenchmarkFigures extends OperationFigures {
   /** The operations among `ok` that were refused for insufficient funds. */
@@ -50,12 +52,6 @@ export interface ReshardingPhase extends OperationFigures {
   /** The fraction of `transfers` whose accounts were in different clusters when it started, or null without any. */
   crossShardShare: number | null;
 }
-
-/** A sharded system has the first two kinds, and any other system has `write`. */
-export type OperationKind = BankOperationKind | `operation ${string}`;
-
-/** A user's system has one kind for each of its operations instead of these. */
-export type BankOperationKind = 'withinCluster' | 'crossShard' | 'write' | 'read' | 'snapshot';
 
 export interface OperationFigures {
   /** The sum of `ok` and `failed`. */

@@ -1,9 +1,9 @@
 import { isFaultGenerator } from '../../../history/fault-kinds.js';
 import type { History } from '../../../history/history.js';
+import { type MeasuredPeriod, measuredOperations } from '../../../report/measured-operations.js';
 import { findFirstIndex } from '../../../support/numbers.js';
 import { createDisturbanceTest, learnBaseline, type TimedOutcome } from './baseline.js';
 import type { FaultRecovery } from './figures.js';
-import { type MeasuredPeriod, measuredOperations } from './operations.js';
 
 interface Span {
   start: number;

@@ -1,19 +1,18 @@
 import { escapeTerminal } from '../../../report/escape.js';
 import { formatElapsed } from '../../../report/format.js';
+import type { BankOperationKind, OperationKind } from '../../../report/measured-operations.js';
+import { formatRate, formatThroughput } from '../../../report/throughput.js';
 import { alignColumns } from '../../../support/display-width.js';
 import { formatThousands, pluralize } from '../../../support/pluralize.js';
 import {
-  type BankOperationKind,
   type BenchmarkFigures,
   type FaultRecovery,
   LATENCY_KEYS,
   type OperationFigures,
-  type OperationKind,
   RESHARDING_PHASES,
   type ReshardingFigures,
   type ReshardingPhase,
 } from './figures.js';
-import type { Throughput } from './throughput.js';
 
 const KIND_LABELS: Readonly<Record<BankOperationKind, string>> = {
   withinCluster: 'within a cluster',
@@ -32,8 +31,6 @@ function labelOf(kind: OperationKind): string {
   return KIND_LABELS[kind as BankOperationKind] ?? kind.replace('operation ', '');
 }
 
-/** A throughput below this share of the target misses it. The last operation's latency can cost a little. */
-const TARGET_MET = 0.98;
 const MAX_LISTED_FAULTS = 10;
 
 /** Formats the figures as lines of plain text, which the terminal, Markdown and HTML reports all show. */
@@ -76,17 +73,6 @@ export function formatBenchmarkFigures(figures: BenchmarkFigures): string[] {
 
 function labeled(label: string, lines: readonly string[]): string[] {
   return lines.map((line, nth) => `${(nth === 0 ? label : '').padEnd(14)}${line}`);
-}
-
-export function formatThroughput({ tps, targetTps }: Throughput): string {
-  if (targetTps === null) return `${formatRate(tps)}, with no rate limit`;
-  const share = `${((100 * tps) / targetTps).toFixed(1)}% of the target of ${formatRate(targetTps)}`;
-  return `${formatRate(tps)}, ${share}${tps < TARGET_MET * targetTps ? ' (missed)' : ''}`;
-}
-
-/** Formats operations per second: `7.5 tps`, `1,204 tps`. */
-export function formatRate(tps: number): string {
-  return `${tps < 100 ? Number(tps.toPrecision(3)) : formatThousands(Math.round(tps))} tps`;
 }
 
 const formatMs = (ms: number): string => formatElapsed(ms * 1e6);

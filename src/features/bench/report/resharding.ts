@@ -1,9 +1,9 @@
 import type { History } from '../../../history/history.js';
 import { findReshardings } from '../../../history/reshardings.js';
+import type { MeasuredOperation, MeasuredPeriod } from '../../../report/measured-operations.js';
+import { perSecond } from '../../../report/throughput.js';
 import type { ReshardingFigures, ReshardingPhase } from './figures.js';
-import type { MeasuredOperation, MeasuredPeriod } from './operations.js';
 import { createOperationTally } from './tally.js';
-import { perSecond } from './throughput.js';
 
 /** Divides the operations by whether they ended before, during or after the resharding. Undefined if there was none. */
 export function createReshardingTally(history: History, period: MeasuredPeriod) {

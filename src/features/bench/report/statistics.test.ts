@@ -1,6 +1,6 @@
+import { measuredDuration } from '../../../report/throughput.js';
 import type { TimedOutcome } from './baseline.js';
 import { computeRecoveries } from './recovery.js';
-import { measuredDuration } from './throughput.js';
 
 const MS = 1e6;
 type Range = [from: number, to: number];

@@ -1,17 +1,18 @@
 import type { History } from '../../../history/history.js';
 import { isErrorCodeWhy, WHY_NO_REPLY, WHY_TIMEOUT } from '../../../history/recorded-why.js';
-import type { BenchmarkFigures, BenchmarkInterval, OperationKind } from './figures.js';
+import type { OperationKind } from '../../../report/measured-operations.js';
 import {
   countNeverStarted,
   findMeasuredPeriod,
   type MeasuredOperation,
   type MeasuredPeriod,
   measuredOperations,
-} from './operations.js';
+} from '../../../report/measured-operations.js';
+import { measuredDuration, perSecond, recordedRate } from '../../../report/throughput.js';
+import type { BenchmarkFigures, BenchmarkInterval } from './figures.js';
 import { measureRecoveries } from './recovery.js';
 import { createReshardingTally } from './resharding.js';
 import { createOperationTally, type OperationTally } from './tally.js';
-import { measuredDuration, perSecond, recordedRate } from './throughput.js';
 
 /** Computes the figures of a benchmark from its history alone, in time linear in the history's length. */
 export function computeBenchmarkFigures(history: History): BenchmarkFigures {

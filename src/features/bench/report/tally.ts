@@ -1,6 +1,6 @@
 import { build } from 'hdr-histogram-js';
+import type { MeasuredOperation } from '../../../report/measured-operations.js';
 import type { OperationFigures } from './figures.js';
-import type { MeasuredOperation } from './operations.js';
 
 /** Counts operations and summarizes their latencies, in memory that does not depend on their number. */
 export interface OperationTally {

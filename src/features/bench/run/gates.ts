@@ -3,10 +3,10 @@ import { clientOperationsOf } from '../../../../checkers/analysis/operations.js'
 import { parseDurationFlag } from '../../../app/options/numbers.js';
 import { UsageError } from '../../../app/usage-error.js';
 import type { History } from '../../../history/history.js';
+import { findMeasuredPeriod, measuredOperations } from '../../../report/measured-operations.js';
 import type { UnmetExpectation } from '../../../run/result.js';
 import { formatThousands } from '../../../support/pluralize.js';
 import type { BenchmarkFigures } from '../report/figures.js';
-import { findMeasuredPeriod, measuredOperations } from '../report/operations.js';
 import { type BenchFlags, parseNumberFlag } from './bench-flags.js';
 import { MAX_BENCH_TPS } from './build-workload.js';
 

@@ -116,7 +116,11 @@ function observeBenchmark(gates: BenchGates, warmupNs: number, again: readonly s
         asExpected: decide(obligations).verdict === 'pass',
         unmet: [...report.unmet, ...unmet],
         remarks: [...(report.remarks ?? []), ...bottlenecks, ...findMachineLag(log)],
-        metrics: flattenBenchmarkFigures(figures),
+        sections: [
+          ...(report.sections ?? []),
+          // A benchmark prints its throughput among its figures.
+          { name: 'benchmark', columns: flattenBenchmarkFigures(figures), omits: ['throughput'] },
+        ],
       };
     },
   };

@@ -1,7 +1,7 @@
 import { sampleServiceRun } from '../../../../test/support/report/sample-service.js';
 import { explainChecks } from '../../../report/explanation/explain.js';
 import { RELEVANCE } from '../../../report/explanation/step.js';
-import { describeRepeatedLine } from './log-steps.js';
+import { describeRepeatedLine } from './member-log-steps.js';
 
 function describeLog(before: string, after: string, crashes: number): string[] {
   const { history } = sampleServiceRun('wrong', ({ fault }) => {

@@ -8,9 +8,8 @@ import type { History } from '../../../history/history.js';
 import { isMessageLoss } from '../../../history/lost-replies.js';
 import { KILL_MARKER } from '../../../history/member-losses.js';
 import { faultSpansOf } from '../../../report/explanation/faults.js';
-import { cleanLogLine, LOG_ROUNDING_NS, type NodeLog } from '../../../report/node-log.js';
+import { cleanLogLine, LOG_ROUNDING_NS, type NodeLog, startsMessage } from '../../../report/node-log.js';
 import { getOrCreate } from '../../../support/collections.js';
-import { NODE_EMITTED_AT } from '../../../support/stack-traces.js';
 
 /** The first occurrence of a line, which stands for the later ones. */
 export interface NewLine {
@@ -23,15 +22,6 @@ export interface NewLine {
 
 const MIN_REPETITIONS = 5;
 const MAX_COMPARED_LENGTH = 400;
-/** Node.js ends its report of an uncaught exception with this line. */
-export const NODE_CRASH_FOOTER = /^Node\.js v[\d.]+\s*$/;
-
-/** The frames of a stack trace and the fields of an object are indented. */
-export function startsMessage(line: string): boolean {
-  return (
-    /^(?!\s\s|\t).*\p{L}/u.test(cleanLogLine(line)) && !NODE_CRASH_FOOTER.test(line) && !NODE_EMITTED_AT.test(line)
-  );
-}
 
 /** Returns the lines that members printed only after the trouble began, and before `end`, in the order of time. */
 export function findNewLines(history: History, logs: readonly NodeLog[], end = Infinity): NewLine[] {

@@ -15,6 +15,7 @@ import { numberViolations } from '../../../report/violations.js';
 import type { CheckOverrides } from '../../../run/check-run.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { AssignmentInputError } from '../course/assignment.js';
+import { countComparedValues } from '../explainers.js';
 import { UnreadableArgumentError } from '../inputs/read-text.js';
 import { findSubmissions, type OutputProbe, type Submission } from './find-submissions.js';
 import { type AssignmentFlags, assignmentOutputArgs, readAssignmentOutput } from './read-output.js';
@@ -50,7 +51,7 @@ export function checkSubmissions(
     if (history !== undefined) warnings.push(importWarningsOf(history));
     const { name, verdict, sentence, line } = toTableRow(report);
     const lineSuffix = line === '' || firstViolationCitesLines(report) ? '' : ` (line ${line})`;
-    const compared = report.verdict === 'pass' ? `${pluralize(report.valuesCompared ?? 0, 'value')} compared` : '';
+    const compared = report.verdict === 'pass' ? `${pluralize(countComparedValues(report), 'value')} compared` : '';
     progress.clear();
     print(
       `${escapeTerminal(`${name.padEnd(width)}  ${verdict.padEnd(10)}  ${sentence || compared}${lineSuffix}`).trimEnd()}\n`,

@@ -12,7 +12,6 @@ import {
   type FailureScreen,
   formatFailureScreen,
   formatOtherFindings,
-  formatStateCommand,
   formatTrafficCommand,
   SCREEN_HEIGHT,
 } from '../../../report/terminal/failure-screen.js';
@@ -24,6 +23,7 @@ import { joinWithAnd } from '../../../support/format-text.js';
 import { splitMessageLines } from '../../../support/plain-text.js';
 import { formatThousands, pluralize } from '../../../support/pluralize.js';
 import { listViolatedRules, type SeedFinding } from '../explore/tally.js';
+import { formatStateCommand, replayArgumentsOf } from '../replay/state-command.js';
 import {
   type ExploreReport,
   formatExploreReport,
@@ -104,7 +104,7 @@ function buildScreen(report: ExploreReport, layout: TextLayout): FailureScreen {
   const rerun = file ? formatRerun(file.path, flags, program) : rerunSeedCommand(report, seed);
   const steps = file ? explainShrunkScenario(file.shrunk).steps : findSteps(saved, rule);
   const { allowsInspection } = traitsOf(scenario.definition.spec);
-  const replayArguments = file && allowsInspection ? [asPathArgument(file.path)] : saved?.replayArguments;
+  const replayArguments = file && allowsInspection ? [asPathArgument(file.path)] : saved && replayArgumentsOf(saved);
   return {
     head: [
       ...formatLabeledLine('fail', OUTCOME_LABELS.fail, `${ruleOfFinding(rule)}: ${sentence}`, layout),

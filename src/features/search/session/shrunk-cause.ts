@@ -1,6 +1,6 @@
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import { findingIdOf, selectsFinding } from '../../../../checkers/core/finding-id.js';
-import { nodeLogsOfRun } from '../../../app/reports/node-logs.js';
+import { nodeLogsOfRun, trafficOfRun } from '../../../app/reports/node-logs.js';
 import type { History } from '../../../history/history.js';
 import { type DepartingEvent, type Departure, findDeparture } from '../../../report/explanation/departure.js';
 import { explainViolation } from '../../../report/explanation/explain.js';
@@ -13,7 +13,6 @@ import { firstViolationPerRule } from '../../../report/violations.js';
 import { formatFlow } from '../../../scenario/yaml/writer.js';
 import { joinWithAnd, truncateText } from '../../../support/format-text.js';
 import { pluralize } from '../../../support/pluralize.js';
-import { trafficOfRun } from '../../clusters/report/run-traffic.js';
 import { findUnfiredFaults, type RemovalTrial, type ScenarioPart } from '../shrink/necessity.js';
 import type { ShrunkScenario } from '../shrink/shrink.js';
 

@@ -13,6 +13,7 @@ import {
 } from './compare-trial.js';
 import { explainFinding } from './findings/explain-finding.js';
 import { JUDGMENTS, type Judgment } from './judgments/table.js';
+import { listTrialObligations } from './obligations.js';
 import { isAcknowledged, type SerialRuns } from './serial-runs.js';
 import type { ChangedRow } from './state/rows.js';
 import { listChangedPaths } from './state/states.js';
@@ -54,6 +55,8 @@ export const compare: Checker = {
     'error-under-conflict': 'no request ends with a server error because of a concurrent one',
   }),
   needs: { trials: 'a trial that reached its step' },
+  // Trials roll the state back and provoke refusals, so what holds for a workload does not hold for them.
+  ownRuns: { includes: hasTrials, listObligations: listTrialObligations },
   check(history) {
     if (!hasTrials(history))
       return uncheckedFindings(compare, 'vacuous', 'the scenario has no "trials", which "conform" derives');

@@ -62,7 +62,7 @@ export interface TrialResults extends TrialsEvent {
   tests: TrialResult[];
 }
 
-export function hasTrials({ header }: History): boolean {
+export function hasTrials({ header }: Pick<History, 'header'>): boolean {
   return Object(header.scenario).trials !== undefined;
 }
 

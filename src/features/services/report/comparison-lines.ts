@@ -1,6 +1,5 @@
 import type { Violation } from '../../../../checkers/core/verdict.js';
 import { escapeTerminal } from '../../../report/escape.js';
-import type { Report } from '../../../report/report.js';
 import { type TextLayout, wrapText } from '../../../report/terminal/layout.js';
 import { listRunDifferences, listWaiverChoices } from '../compare/findings/explain-finding.js';
 
@@ -20,13 +19,6 @@ export function formatComparison({ details }: Violation, layout: TextLayout): st
       ...listRunDifferences(run, limit).flatMap((text) => wrapText('  ', 4, text, layout, 2)),
     ]),
   ];
-}
-
-export function formatServerErrors({ serverErrors = [] }: Report, layout: TextLayout): string[] {
-  return serverErrors.flatMap(({ subject, summary, exception, statements }) => [
-    ...wrapText('', 2, `WARNING, a server error in ${subject}. ${summary}`, layout, 0),
-    ...[exception, ...statements].map((line) => `  ${escapeTerminal(line)}`),
-  ]);
 }
 
 /** The lines are never wrapped, so they can be copied. */

@@ -2,12 +2,13 @@ import type { ComparedRun, ComparisonDetails } from '../../../../checkers/core/v
 import type { CapturedTraffic } from '../../../history/exchange.js';
 import type { History } from '../../../history/history.js';
 import { escapeTerminal, escapeXml } from '../../../report/escape.js';
+import { formatExchange } from '../../../report/exchange-text.js';
 import { labelEvent } from '../../../report/explanation/event-label.js';
-import { formatExchange } from '../../clusters/report/exchange-text.js';
 import type { ExchangeLine } from '../../clusters/report/traffic/exchange-lines.js';
 import { groupTraffic } from '../../clusters/report/traffic/traffic-story.js';
 import { listRunDifferences, listWaiverChoices } from '../compare/findings/explain-finding.js';
 import type { ServerError } from './server-errors.js';
+import { SERVER_ERRORS_ID } from './server-errors.js';
 import { describeComparedRun, listTrialFaultRows } from './trial-lines.js';
 
 const CSS = `
@@ -65,9 +66,6 @@ function renderStatement({ text, pageText = text, call: { exchange } }: Exchange
   const lines = whole.split(/\r?\n/).map((line) => escapeXml(escapeTerminal(line)));
   return `<details><summary>${code}</summary><pre>${lines.join('\n')}</pre></details>`;
 }
-
-/** The section of a run's page, and the one of an overview that links to those pages. */
-export const SERVER_ERRORS_ID = 'server-errors';
 
 export function renderServerErrorsSection(errors: readonly ServerError[]): string {
   const parts = errors.map(

@@ -13,8 +13,8 @@ import { FINDING_REPEATS } from '../compare/obligations.js';
 import { formatWaiver } from '../compare/trial-results.js';
 import { findWaiver, matchesIgnored } from '../model/trials.js';
 import { groupFindingsByCause, type Symptom, toSymptom } from './causes.js';
-import { SERVER_ERRORS_ID } from './comparison-section.js';
 import type { ServerError } from './server-errors.js';
+import { SERVER_ERRORS_ID, serverErrorsOf } from './server-errors.js';
 
 const WAIVER_KEYS = ['ignore', 'allow', 'repeatable'] as const;
 
@@ -69,7 +69,7 @@ export function summarizeComparison(
   const notes = Object.keys(COMPARISON_NOTES).map(
     (kind) => [kind, collect((facts) => facts.notes[kind] ?? [])] as const,
   );
-  const errors = runs.flatMap(({ report }) => report.serverErrors ?? []);
+  const errors = runs.flatMap(({ report }) => serverErrorsOf(report));
   const otherFindings = listFindingIds(
     runs.flatMap(({ report, interrupted }) =>
       interrupted || !isWholeSuite ? [] : report.checks.filter(({ checker }) => checker !== 'compare'),

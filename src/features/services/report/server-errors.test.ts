@@ -11,7 +11,7 @@ import { renderHtmlReport } from '../../../report/html/page.js';
 import type { NodeLog } from '../../../report/node-log.js';
 import { renderTerminalReport } from '../../../report/terminal/terminal-report.js';
 import { listComparisonSections, summarizeComparison } from './comparison.js';
-import { explainServerErrors } from './server-errors.js';
+import { createServerErrorSection, explainServerErrors } from './server-errors.js';
 
 const FRAME = '    at save (/srv/app/server.js:6:13)';
 const EXCEPTION = 'Error: <b>duplicate</b> key\x07 at postgres://app:hunter2hunter2@db';
@@ -71,7 +71,7 @@ test('a warning has the exception and the statements of its own run, as masked t
   const report = {
     ...toReport(checks),
     asExpected: true,
-    serverErrors: explainServerErrors(history, checks, logs, traffic),
+    sections: [createServerErrorSection(explainServerErrors(history, checks, logs, traffic))],
   };
   const summary = summarizeComparison({ settings: {}, scenarios: [], isWholeSuite: true }, [{ number: 1, report }], []);
   const [section] = listComparisonSections(summary);

@@ -6,13 +6,14 @@ import type { History } from '../../../history/history.js';
 import { maskReportText, rememberHistorySecrets } from '../../../history/output-masking.js';
 import type { TrialEvent, TrialRequest } from '../../../history/trial-events.js';
 import { escapeTerminal } from '../../../report/escape.js';
+import { quoteLogLine } from '../../../report/explanation/log-steps.js';
 import { type ExplanationStep, formatStepText, RELEVANCE } from '../../../report/explanation/step.js';
-import { LOG_ROUNDING_NS, type NodeLog } from '../../../report/node-log.js';
+import { LOG_ROUNDING_NS, type NodeLog, startsMessage } from '../../../report/node-log.js';
+import { findSection, type Report, type ReportSection } from '../../../report/report.js';
 import { groupByKey } from '../../../support/collections.js';
 import { placeException, readExceptionChains } from '../../../support/exception-chains.js';
 import { findFinalException } from '../../../support/stack-traces.js';
-import { quoteLogLine } from '../../clusters/report/log-steps.js';
-import { looksLikeError, startsMessage } from '../../clusters/report/new-lines.js';
+import { looksLikeError } from '../../clusters/report/new-lines.js';
 import { groupTraffic } from '../../clusters/report/traffic/traffic-story.js';
 import { describeTrialReply, trialResultsOf } from '../compare/trial-results.js';
 import { describeComparedRun } from './trial-lines.js';
@@ -29,6 +30,28 @@ export interface ServerError {
   exception: string;
   /** The statements that matter most, in the order in which they took effect. */
   statements: string[];
+}
+
+/** The section of a run's page, and the one of an overview that links to those pages. */
+export const SERVER_ERRORS_ID = 'server-errors';
+
+interface ServerErrorSection extends ReportSection {
+  name: typeof SERVER_ERRORS_ID;
+  errors: readonly ServerError[];
+}
+
+export function createServerErrorSection(errors: readonly ServerError[]): ServerErrorSection {
+  const warnings = errors.map(({ subject, summary, exception, statements }) => ({
+    topic: { id: SERVER_ERRORS_ID, title: 'Server errors' },
+    brief: `${subject}: ${exception}`,
+    text: `a server error in ${subject}. ${summary}`,
+    lines: [exception, ...statements],
+  }));
+  return { name: SERVER_ERRORS_ID, errors, warnings };
+}
+
+export function serverErrorsOf(report: Report): readonly ServerError[] {
+  return findSection<ServerErrorSection>(report, SERVER_ERRORS_ID)?.errors ?? [];
 }
 
 /** Those of the cause are added even if they are more. */

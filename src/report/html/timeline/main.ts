@@ -1,4 +1,3 @@
-import { createTrafficList } from '../../../features/clusters/report/timeline/traffic-list.js';
 import { eventActor } from '../../describe-event.js';
 import { escapeTerminal } from '../../escape.js';
 import { labelEvent } from '../../explanation/event-label.js';
@@ -19,9 +18,10 @@ import { createViews } from './views.js';
 
 /**
  * The browser script of the HTML report's timeline. The selected event is kept in the URL fragment (`#e34`), so it can
- * be linked to. Text from nodes is only ever inserted as DOM text nodes.
+ * be linked to. Text from nodes is only ever inserted as DOM text nodes. A feature's script imports this one, and so runs
+ * after it.
  */
-const views = createViews();
+export const views = createViews();
 const canvas = byId<HTMLCanvasElement>('lanes');
 const wholeRun = byId<HTMLCanvasElement>('whole-run');
 const laneWindow = byId('lane-window');
@@ -40,7 +40,7 @@ const INITIAL_EVENT_WIDTH = 30;
 const MAX_FOCUS_ZOOM = 4;
 const ARROW_HEAD_WORDS: Record<string, string> = { deliver: 'receives', drop: 'lost', hold: 'held' };
 
-const history = await unpackHistory(document);
+export const history = await unpackHistory(document);
 /** Cache for `categoryOf`, keyed by event kind and message type. */
 const categoryNames = new Map<number, string>();
 const state: TimelineState = {
@@ -56,7 +56,7 @@ const state: TimelineState = {
   isShown: () => true,
   labelOf,
 };
-const showLog = createLogPane(history);
+export const showLog = createLogPane(history);
 const markInRunChart = connectRunChart(history, (row) => {
   views.show('timeline');
   location.hash = `e${row}`;
@@ -85,11 +85,6 @@ else {
 }
 // The section was still hidden when the browser looked for the fragment.
 if (linked !== undefined || location.hash === '#timeline') views.show('timeline');
-if (history.traffic !== undefined)
-  createTrafficList(history, history.traffic, ({ index, start }) => {
-    views.revealExchange(index);
-    showLog(Math.min(lowerBoundOnAxis(history.time, start), history.length - 1), start);
-  });
 document.body.dataset.ready = 'yes';
 
 /** Selects the last step of the first violation, and shows as many of its other events as fit. */

@@ -3,10 +3,10 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
+import { readTraffic } from '../../../../src/app/reports/node-logs.js';
 import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
 import { openPcapFile } from '../../../../src/features/clusters/capture/pcap-file.js';
 import { findMissingServer } from '../../../../src/features/clusters/members/requirements.js';
-import { readTraffic } from '../../../../src/features/clusters/report/run-traffic.js';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { readHistoryFile } from '../../../../src/history/io/read.js';
 import { openScenario } from '../../../../src/run/open-scenario.js';

@@ -1,11 +1,11 @@
 import { escapeTerminal } from '../../../../report/escape.js';
+import { CLIENTS_LANE, formatExchange, listExchangeDetails, nameMachine } from '../../../../report/exchange-text.js';
 import { formatTimestamp } from '../../../../report/format.js';
 import { isLongHeading, layOutHeadings } from '../../../../report/html/lane-headings.js';
 import type { PackedExchange, PackedTraffic } from '../../../../report/html/packed-format.js';
 import { byId, createElement } from '../../../../report/html/timeline/dom.js';
 import type { UnpackedHistory } from '../../../../report/html/timeline/unpack.js';
 import { formatThousands, pluralize } from '../../../../support/pluralize.js';
-import { CLIENTS_LANE, formatExchange, listExchangeDetails, nameMachine } from '../exchange-text.js';
 
 /** The list has this many lines at a time, however many exchanges there are. */
 const PAGE_LENGTH = 300;

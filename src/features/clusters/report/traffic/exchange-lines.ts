@@ -1,12 +1,12 @@
 import { ADAPTER_NAME, HARNESS } from '../../../../history/event.js';
 import type { TrafficExchange } from '../../../../history/exchange.js';
 import { escapeTerminal } from '../../../../report/escape.js';
+import { describeExchangeOutcome } from '../../../../report/exchange-text.js';
 import type { LineText } from '../../../../report/explanation/step.js';
 import { formatMilliseconds } from '../../../../report/format.js';
 import { addIfAbsent, getOrCreate } from '../../../../support/collections.js';
 import { truncateText } from '../../../../support/format-text.js';
 import { serverKindOf } from '../../traffic/protocols.js';
-import { describeExchangeOutcome } from '../exchange-text.js';
 import type { WireActivity } from './rank-tasks.js';
 import type { WireCall } from './tasks.js';
 import {

@@ -6,11 +6,11 @@
 import { ADAPTER_NAME } from '../../../../history/event.js';
 import type { TrafficExchange } from '../../../../history/exchange.js';
 import { escapeTerminal } from '../../../../report/escape.js';
+import { describeExchangeOutcome } from '../../../../report/exchange-text.js';
 import { type ExplanationStep, RELEVANCE } from '../../../../report/explanation/step.js';
 import { formatElapsed, formatMilliseconds } from '../../../../report/format.js';
 import { groupByKey } from '../../../../support/collections.js';
 import { serverKindOf } from '../../traffic/protocols.js';
-import { describeExchangeOutcome } from '../exchange-text.js';
 import { MIN_ROUTINE_COUNT } from './routine.js';
 import {
   abbreviateWireText,

@@ -7,6 +7,7 @@ import { findFaultKind } from '../../../../history/fault-kinds.js';
 import type { History } from '../../../../history/history.js';
 import { isMessageLoss } from '../../../../history/lost-replies.js';
 import { readMemberLoss } from '../../../../history/member-losses.js';
+import type { Narration } from '../../../../report/explainer.js';
 import { type FaultSpan, faultSpansOf } from '../../../../report/explanation/faults.js';
 import { findCarrier, findCompletion, kindNameAt, participantAt } from '../../../../report/explanation/messages.js';
 import { MAX_SCRIPTED_OPERATIONS } from '../../../../report/explanation/relevance.js';
@@ -26,13 +27,9 @@ interface RecordedOperation extends WireOperation {
 }
 
 /** The story of a violation, revised in the light of the traffic. */
-export interface TrafficStory {
-  story: Story;
-  exchanges: ExplanationStep[];
+export interface TrafficStory extends Omit<Narration, 'asides'> {
   /** The members that use a database, a broker or another service. Those that got stuck come first. */
   callers: string[];
-  /** Returns the relevance of one of the other steps, which now competes with the exchanges. */
-  rate(step: ExplanationStep): number;
 }
 
 const MAX_FAULTS = 4;
@@ -177,17 +174,6 @@ function findFaultAt(history: History, spans: readonly FaultSpan[], { exchange, 
   const begun = onRoute.filter(({ begin }) => history.time[begin]! <= time!);
   const active = begun.filter(({ end }) => (history.time[end] ?? Infinity) >= time!);
   return active.length > 0 ? active : onRoute.slice(Math.max(begun.length - 1, 0), begun.length + 1);
-}
-
-/**
- * Returns the place of an exchange among the events, as a fraction. It follows the events of its instant, but precedes a
- * fault that begins then, because a member that has crashed sends nothing.
- */
-export function placeExchange(history: History, time: number): number {
-  const later = history.time.findIndex(
-    (one, row) => one > time || (one === time && kindNameAt(history, row) === 'fault begin'),
-  );
-  return (later < 0 ? history.length : later) - 0.5;
 }
 
 /** A page explains many violations from the same traffic. */

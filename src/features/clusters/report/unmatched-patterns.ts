@@ -1,15 +1,15 @@
 import { formatUnmatchedRequest } from '../../../../checkers/analysis/futile-faults.js';
+import { trafficOfRun } from '../../../app/reports/node-logs.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/exchange.js';
 import type { MessagePattern } from '../../../run/faults/fault.js';
 import type { RunResult } from '../../../run/result.js';
 import { groupByKey } from '../../../support/collections.js';
 import { editDistance } from '../../../support/did-you-mean.js';
-import { listWirePatterns } from '../../clusters/capture/run-tap.js';
-import { ALL_CLIENTS } from '../../clusters/faults/lose-reply.js';
-import { trafficOfRun } from '../../clusters/report/run-traffic.js';
-import { matchesExchange } from '../../clusters/traffic/protocols.js';
 import { workloadStartTime } from '../../search/shrink/timeline.js';
+import { listWirePatterns } from '../capture/run-tap.js';
+import { ALL_CLIENTS } from '../faults/lose-reply.js';
+import { matchesExchange } from '../traffic/protocols.js';
 
 const MAX_NEAREST = 3;
 

@@ -1,7 +1,12 @@
-import { ownershipTimelineOf } from '../../../../checkers/analysis/ownership.js';
-import { ADMIN_CLIENT } from '../../../history/event.js';
-import type { History } from '../../../history/history.js';
-import type { OperationKind } from './figures.js';
+import { ownershipTimelineOf } from '../../checkers/analysis/ownership.js';
+import { ADMIN_CLIENT } from '../history/event.js';
+import type { History } from '../history/history.js';
+
+/** A sharded system has the first two kinds, and any other system has `write`. */
+export type OperationKind = BankOperationKind | `operation ${string}`;
+
+/** A user's system has one kind for each of its operations instead of these. */
+export type BankOperationKind = 'withinCluster' | 'crossShard' | 'write' | 'read' | 'snapshot';
 
 /** The part of a history that a benchmark measures. Times are in ns on the history's clock. */
 export interface MeasuredPeriod {

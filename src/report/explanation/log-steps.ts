@@ -1,24 +1,20 @@
-import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
-import type { Violation } from '../../../../checkers/core/verdict.js';
-import type { History } from '../../../history/history.js';
-import { parseExactJson, unwrapLargeIntegers } from '../../../history/json/exact-json.js';
-import { KILL_MARKER } from '../../../history/member-losses.js';
-import { traitsOf } from '../../../history/traits.js';
-import { findCarrier, findTrigger, isBetweenNodes, kindNameAt } from '../../../report/explanation/messages.js';
-import { type ExplanationStep, RELEVANCE } from '../../../report/explanation/step.js';
-import { formatMilliseconds } from '../../../report/format.js';
-import { cleanLogLine, LOG_ROUNDING_NS, type NodeLog } from '../../../report/node-log.js';
-import { witnessRowsOf } from '../../../report/violations.js';
-import { collapseRepeats, truncateText } from '../../../support/format-text.js';
-import { findMostRepeated, findNewLines, looksLikeError, NODE_CRASH_FOOTER, startsMessage } from './new-lines.js';
+import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
+import type { Violation } from '../../../checkers/core/verdict.js';
+import type { History } from '../../history/history.js';
+import { parseExactJson, unwrapLargeIntegers } from '../../history/json/exact-json.js';
+import { KILL_MARKER } from '../../history/member-losses.js';
+import { traitsOf } from '../../history/traits.js';
+import { collapseRepeats, truncateText } from '../../support/format-text.js';
+import { cleanLogLine, LOG_ROUNDING_NS, NODE_CRASH_FOOTER, type NodeLog, startsMessage } from '../node-log.js';
+import { witnessRowsOf } from '../violations.js';
+import { findCarrier, findTrigger, isBetweenNodes, kindNameAt } from './messages.js';
+import { type ExplanationStep, RELEVANCE } from './step.js';
 
 /** The last events of the witness at which a node's log is quoted. */
 const MAX_MOMENTS = 3;
 const LINES_PER_MOMENT = 3;
 const LINES_PER_BYSTANDER = 2;
-const MAX_LINES = 10;
-/** More would push the exchanges off the screen. */
-const MAX_PROMINENT_LINES = 3;
+export const MAX_LOG_STEPS = 10;
 const MAX_LINE_LENGTH = 200;
 /** How far back a moment reaches if no message started it. */
 const MOMENT_NS = 100e6;
@@ -36,70 +32,6 @@ interface LogWindow {
   lastWord?: string | undefined;
 }
 
-/** Quotes the logs. `callers` are the members that use a database or a broker, with the most suspect first. */
-export function selectLogSteps(
-  history: History,
-  violation: Violation,
-  logs: readonly NodeLog[],
-  callers: readonly string[],
-): ExplanationStep[] {
-  const witness = [...witnessRowsOf(violation)].sort((a, b) => a - b);
-  if (logs.length === 0 || witness.length === 0) return [];
-  const news = quoteNewLines(history, history.time[witness.at(-1)!]!, logs, callers);
-  const isQuoted = ({ subject, text }: ExplanationStep) =>
-    news.some((one) => one.subject === subject && one.text === text);
-  return [...news, ...quoteWindows(history, witness, logs).filter((step) => !isQuoted(step))];
-}
-
-/** Quotes the first errors, the last and the first new line of each caller, and the one that any member repeated most. */
-function quoteNewLines(
-  history: History,
-  end: number,
-  logs: readonly NodeLog[],
-  callers: readonly string[],
-): ExplanationStep[] {
-  const lines = findNewLines(history, logs, end);
-  const ofCallers = callers.flatMap((caller) => {
-    const own = lines.filter(({ member }) => member === caller);
-    return [own.toSorted((a, b) => a.lastTime - b.lastTime).at(-1), own[0], own.at(-1)];
-  });
-  const errors = lines.filter(looksLikeError);
-  const firstErrors = callers.flatMap((caller) => errors.find(({ member }) => member === caller) ?? []);
-  // A database also logs an error when its caller crashes.
-  const firstError = errors.find((line) => firstErrors.includes(line)) ?? errors[0];
-  const ranked = [
-    ...new Set([firstError, ofCallers[0], ...firstErrors, ...ofCallers, findMostRepeated(history, lines)]),
-  ]
-    .filter((line) => line !== undefined)
-    .slice(0, MAX_LINES);
-  return lines
-    .filter((line) => ranked.includes(line))
-    .map((line) => {
-      const { member, text, time, lastTime, count } = line;
-      const rank = ranked.indexOf(line);
-      const level = rank < MAX_PROMINENT_LINES ? RELEVANCE.newLine : RELEVANCE.log;
-      return {
-        kind: 'log',
-        events: [],
-        time,
-        subject: member,
-        text: `prints: ${quoteLogLine(text)}`,
-        context: count > 1 ? [`${count} times until ${formatMilliseconds(lastTime)}`] : [],
-        warnings: [],
-        proves: [],
-        relevance: line === firstError ? RELEVANCE.firstError : level - rank / MAX_LINES,
-      };
-    });
-}
-
-/** Returns a remark about the new line that was printed most often, for a run that has no violation to explain. */
-export function describeRepeatedLine(history: History, logs: readonly NodeLog[]): string[] {
-  const line = findMostRepeated(history, findNewLines(history, logs));
-  return line === undefined
-    ? []
-    : [`${line.member} printed such a line ${line.count} times: ${quoteLogLine(line.text)}`];
-}
-
 export function quoteLogLine(line: string): string {
   return truncateText(collapseRepeats(cleanLogLine(putMessageFirst(line))), MAX_LINE_LENGTH);
 }
@@ -108,7 +40,9 @@ export function quoteLogLine(line: string): string {
  * Quotes what each node printed while it produced an event of the witness. If the history has no messages between
  * nodes, only their logs show what they did, so every log is also quoted for the time that the witness spans.
  */
-function quoteWindows(history: History, witness: readonly number[], logs: readonly NodeLog[]): ExplanationStep[] {
+export function selectLogSteps(history: History, violation: Violation, logs: readonly NodeLog[]): ExplanationStep[] {
+  const witness = [...witnessRowsOf(violation)].sort((a, b) => a - b);
+  if (logs.length === 0 || witness.length === 0) return [];
   const windows = [...findMoments(history, witness), ...findMemberMoments(history, witness, logs)];
   if (!rowsOfKind(history, 'relay', 'send').some((row) => isBetweenNodes(history, row))) {
     const from = history.time[witness[0]!]!;
@@ -126,7 +60,7 @@ function quoteWindows(history: History, witness: readonly number[], logs: readon
   }
   const steps = new Map<string, ExplanationStep>();
   for (const { process, from, to, lines: count, relevance, lastWord } of windows) {
-    for (const { file, member, read } of logs.filter((log) => log.process === process && steps.size < MAX_LINES)) {
+    for (const { file, member, read } of logs.filter((log) => log.process === process && steps.size < MAX_LOG_STEPS)) {
       const { lines, times } = read();
       const isAdapter = !traitsOf(history.header.spec).recordsTestedProcesses && member === undefined;
       const isInside = (time = Number.NaN) => time >= from - LOG_ROUNDING_NS && time <= to + LOG_ROUNDING_NS;
@@ -148,11 +82,11 @@ function quoteWindows(history: History, witness: readonly number[], logs: readon
           context: [],
           warnings: [],
           proves: [],
-          relevance: steps.get(`${file} ${i}`)?.relevance ?? relevance / (1 + steps.size / MAX_LINES),
+          relevance: steps.get(`${file} ${i}`)?.relevance ?? relevance / (1 + steps.size / MAX_LOG_STEPS),
         });
     }
   }
-  return [...steps.values()].slice(0, MAX_LINES);
+  return [...steps.values()].slice(0, MAX_LOG_STEPS);
 }
 
 /** Returns, latest first, the periods from the message that a node was handling to its event in the witness. */

@@ -1,6 +1,6 @@
 import { formatUnmatchedRequest } from '../../../../checkers/analysis/futile-faults.js';
 import type { TrafficExchange } from '../../../history/exchange.js';
-import { parsePostgresql } from '../../clusters/traffic/postgresql/dialect.js';
+import { parsePostgresql } from '../traffic/postgresql/dialect.js';
 import { describeUnmatchedPattern, mergePatternRemarks } from './unmatched-patterns.js';
 
 const REQUESTS = [

@@ -1,7 +1,7 @@
-import { ADAPTER_NAME } from '../../../history/event.js';
-import type { TrafficExchange } from '../../../history/exchange.js';
-import { escapeTerminal } from '../../../report/escape.js';
-import { formatTimestamp } from '../../../report/format.js';
+import { ADAPTER_NAME } from '../history/event.js';
+import type { TrafficExchange } from '../history/exchange.js';
+import { escapeTerminal } from './escape.js';
+import { formatTimestamp } from './format.js';
 
 /** The name of the lane in which a list of traffic has all clients. */
 export const CLIENTS_LANE = 'clients';

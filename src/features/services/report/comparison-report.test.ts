@@ -1,14 +1,14 @@
 import { gunzipSync } from 'node:zlib';
-import type { ComparisonDetails } from '../../checkers/core/violation-details.js';
-import { checkModelTrial } from '../../test/support/history/trial-histories.js';
-import { listComparisonSections, listUncompared, summarizeComparison } from '../features/services/report/comparison.js';
-import type { TrafficExchange } from '../history/exchange.js';
-import type { CompareSettings } from '../history/trial-events.js';
-import { describeEvent } from './describe-event.js';
-import { explainChecks } from './explanation/explain.js';
-import { renderHtmlReport } from './html/page.js';
-import type { Report } from './report.js';
-import { renderTerminalReport } from './terminal/terminal-report.js';
+import type { ComparisonDetails } from '../../../../checkers/core/violation-details.js';
+import { checkModelTrial } from '../../../../test/support/history/trial-histories.js';
+import type { TrafficExchange } from '../../../history/exchange.js';
+import type { CompareSettings } from '../../../history/trial-events.js';
+import { describeEvent } from '../../../report/describe-event.js';
+import { explainChecks } from '../../../report/explanation/explain.js';
+import { renderHtmlReport } from '../../../report/html/page.js';
+import type { Report } from '../../../report/report.js';
+import { renderTerminalReport } from '../../../report/terminal/terminal-report.js';
+import { listComparisonSections, listUncompared, summarizeComparison } from './comparison.js';
 
 const SECRET = 'hunter2hunter2';
 

@@ -1,8 +1,13 @@
-import type { History } from '../../../history/history.js';
-import type { BenchmarkFigures } from './figures.js';
-import { countNeverStarted, findMeasuredPeriod, measuredOperations, recordedWorkload } from './operations.js';
+import type { History } from '../history/history.js';
+import { formatThousands } from '../support/pluralize.js';
+import { countNeverStarted, findMeasuredPeriod, measuredOperations, recordedWorkload } from './measured-operations.js';
 
-export type Throughput = Pick<BenchmarkFigures, 'tps' | 'targetTps'>;
+export interface Throughput {
+  /** Successful operations per second. */
+  tps: number;
+  /** The rate of a paced workload, or null for a closed loop. */
+  targetTps: number | null;
+}
 
 /** Returns the throughput of a workload with a rate, or undefined for any other history. It needs no histograms. */
 export function measurePacedThroughput(history: History): Throughput | undefined {
@@ -30,4 +35,18 @@ export function measuredDuration(elapsedNs: number, transactions: number, target
 
 export function perSecond(count: number, durationNs: number): number {
   return durationNs > 0 ? (count * 1e9) / durationNs : 0;
+}
+
+/** A throughput below this share of the target misses it. The last operation's latency can cost a little. */
+const TARGET_MET = 0.98;
+
+export function formatThroughput({ tps, targetTps }: Throughput): string {
+  if (targetTps === null) return `${formatRate(tps)}, with no rate limit`;
+  const share = `${((100 * tps) / targetTps).toFixed(1)}% of the target of ${formatRate(targetTps)}`;
+  return `${formatRate(tps)}, ${share}${tps < TARGET_MET * targetTps ? ' (missed)' : ''}`;
+}
+
+/** Formats operations per second: `7.5 tps`, `1,204 tps`. */
+export function formatRate(tps: number): string {
+  return `${tps < 100 ? Number(tps.toPrecision(3)) : formatThousands(Math.round(tps))} tps`;
 }
