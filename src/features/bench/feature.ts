@@ -1,21 +1,7 @@
 import type { Feature } from '../../feature.js';
-import type { CounterFlags } from './counters/show-counters.js';
 
 export const benchFeature: Feature = {
   name: 'bench',
-  commandExtensions: [
-    {
-      name: 'show --counters',
-      command: 'show',
-      addFlags: (command) =>
-        command
-          .option('--counters', 'print the performance counters of every node, or of the one given with --node')
-          .option('--json', 'with --counters, print JSON instead of a table'),
-      applies: ({ counters, json }: CounterFlags) => counters === true || json === true,
-      run: async ([file], flags: CounterFlags, console) =>
-        (await import('./counters/show-counters.js')).showCounters(file, flags, console),
-    },
-  ],
   commands: [
     {
       name: 'bench',

@@ -1,5 +1,6 @@
 import type { Feature } from '../../feature.js';
 import { COURSE_FLAGS } from './command/flags.js';
+import type { CounterFlags } from './counters/show-counters.js';
 import { finalStateExplainer, outputExplainer } from './explainers.js';
 import { wholeProgramBuilder } from './inputs/program-options.js';
 import { programTestbed } from './program/program-testbed.js';
@@ -7,6 +8,19 @@ import { programSection } from './program/section.js';
 
 export const coursesFeature: Feature = {
   name: 'courses',
+  commandExtensions: [
+    {
+      name: 'show --counters',
+      command: 'show',
+      addFlags: (command) =>
+        command
+          .option('--counters', 'print the performance counters of every node, or of the one given with --node')
+          .option('--json', 'with --counters, print JSON instead of a table'),
+      applies: ({ counters, json }: CounterFlags) => counters === true || json === true,
+      run: async ([file], flags: CounterFlags, console) =>
+        (await import('../courses/counters/show-counters.js')).showCounters(file, flags, console),
+    },
+  ],
   explainers: [finalStateExplainer, outputExplainer],
   sections: [programSection],
   testbeds: [programTestbed],

@@ -1,6 +1,7 @@
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
+import { workloadStartTime } from '../../../checkers/analysis/workload-start.js';
 import { readEpisodes, withActualTimes } from '../../features/search/shrink/episodes.js';
-import { readFaultPeriods, workloadStartTime } from '../../features/search/shrink/timeline.js';
+import { readFaultPeriods } from '../../features/search/shrink/timeline.js';
 import type { History } from '../../history/history.js';
 import { parseScenario } from '../../scenario/parse.js';
 import { SCENARIO_CONTEXT } from '../open-scenario.js';

@@ -1,4 +1,5 @@
 import { formatUnmatchedRequest } from '../../../../checkers/analysis/futile-faults.js';
+import { workloadStartTime } from '../../../../checkers/analysis/workload-start.js';
 import { trafficOfRun } from '../../../app/reports/node-logs.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/exchange.js';
@@ -6,7 +7,6 @@ import type { MessagePattern } from '../../../run/faults/fault.js';
 import type { RunResult } from '../../../run/result.js';
 import { groupByKey } from '../../../support/collections.js';
 import { editDistance } from '../../../support/did-you-mean.js';
-import { workloadStartTime } from '../../search/shrink/timeline.js';
 import { listWirePatterns } from '../capture/run-tap.js';
 import { ALL_CLIENTS } from '../faults/lose-reply.js';
 import { matchesExchange } from '../traffic/protocols.js';

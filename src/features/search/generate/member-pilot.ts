@@ -1,11 +1,11 @@
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
+import { workloadStartTime } from '../../../../checkers/analysis/workload-start.js';
 import type { History } from '../../../history/history.js';
 import { readTrafficRoutes } from '../../../history/traffic-events.js';
 import { LinkLimitError, NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { createPilotRuns, type PilotObservation, type PilotRuns } from '../explore/pilot-runs.js';
-import { workloadStartTime } from '../shrink/timeline.js';
 import { countFailoverLines, type TimedLog } from './failover-lines.js';
 import { createStepScenario } from './pilot.js';
 import { countTriggers, measureOperationCost, measureOperations, median, type SystemProfile } from './profile.js';

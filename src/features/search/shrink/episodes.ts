@@ -1,9 +1,9 @@
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
+import { workloadStartTime } from '../../../../checkers/analysis/workload-start.js';
 import type { History } from '../../../history/history.js';
 import { formatScenarioDuration, parseDuration } from '../../../hosts/node-api/duration.js';
 import type { Episode } from '../../../run/faults/fault.js';
 import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
-import { workloadStartTime } from './timeline.js';
 
 /** Returns the episodes that began. `start` is in ns from the start of the workload. */
 export function readEpisodes(log: History): (Episode & { start: number })[] {

@@ -5,6 +5,7 @@
 
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import { runMilestonesOf } from '../../../../checkers/analysis/incarnations.js';
+import { workloadStartTime } from '../../../../checkers/analysis/workload-start.js';
 import { faultKindOfEntry } from '../../../history/fault-kinds.js';
 import type { SystemSpec } from '../../../history/header.js';
 import type { History } from '../../../history/history.js';
@@ -28,7 +29,6 @@ import {
   readFailureTimeline,
   type TimedFault,
   type TimedOperation,
-  workloadStartTime,
 } from './timeline.js';
 
 /** A failing run up to its violation. Times are in ns from the start of the workload. */

@@ -1,4 +1,5 @@
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
+import { workloadStartTime } from '../../../../checkers/analysis/workload-start.js';
 import { scenarioFieldsOf } from '../../../../checkers/core/obligations/run-facts.js';
 import { harnessOf } from '../../../history/event.js';
 import { isFaultGenerator } from '../../../history/fault-kinds.js';
@@ -10,7 +11,7 @@ import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { groupByKey } from '../../../support/collections.js';
 import type { PlannedOperation } from './candidate.js';
 import { readOperationLinks } from './sources.js';
-import { type ActiveFault, readFaultPeriods, workloadStartTime } from './timeline.js';
+import { type ActiveFault, readFaultPeriods } from './timeline.js';
 
 /** Returns the client operations invoked before event `end`, each with its start time. */
 export function extractOperations(history: History, end = history.length): PlannedOperation[] {

@@ -1,10 +1,10 @@
 import { runMilestonesOf } from '../../../../checkers/analysis/incarnations.js';
+import { workloadStartTime } from '../../../../checkers/analysis/workload-start.js';
 import type { ShrinkCandidate } from './candidate.js';
 import type { FailingRun } from './candidate-tester.js';
 import { cutRun, type FailureEvidence, tailUntil } from './evidence-cuts.js';
 import { freezeBegunFaults } from './freeze.js';
 import { timeFault } from './pinned-faults.js';
-import { workloadStartTime } from './timeline.js';
 
 /** Whether the violation cites no event of the workload, so that nothing says when the damage was done. */
 export function citesOnlyFinalState({ log, violation }: FailingRun): boolean {

@@ -1,4 +1,5 @@
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
+import { workloadStartTime } from '../../../../checkers/analysis/workload-start.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { History } from '../../../history/history.js';
 import { type LostReply, readLostReply } from '../../../history/lost-replies.js';
@@ -6,7 +7,7 @@ import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { ALL_CLIENTS } from '../../clusters/faults/lose-reply.js';
 import type { PlannedOperation } from './candidate.js';
 import { timeFault } from './pinned-faults.js';
-import { type FailureTimeline, type TimedFault, workloadStartTime } from './timeline.js';
+import type { FailureTimeline, TimedFault } from './timeline.js';
 
 /** One of the replies that a run has lost. */
 export interface SingleLoss {

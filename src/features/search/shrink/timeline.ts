@@ -1,6 +1,6 @@
-import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import { runMilestonesOf } from '../../../../checkers/analysis/incarnations.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK, listClientTurns } from '../../../../checkers/analysis/operations.js';
+import { workloadStartTime } from '../../../../checkers/analysis/workload-start.js';
 import { faultInstancesOf } from '../../../../checkers/core/exercise/faults.js';
 import type { History } from '../../../history/history.js';
 import { formatScenarioDuration, parseDuration } from '../../../hosts/node-api/duration.js';
@@ -136,20 +136,6 @@ export function measureTailNs(history: History): number {
   const healed = kind.lastIndexOf(history.kindOf('run', 'healed'));
   const last = kind.findLastIndex((eventKind, row) => row < healed && kinds[eventKind]!.v === 'client');
   return last < 0 ? 0 : time[healed]! - time[last]!;
-}
-
-/** The workload starts when the last node becomes ready, or after `given`. */
-export function workloadStartTime(history: History): number {
-  const [given] = rowsOfKind(history, 'run', 'given');
-  if (given !== undefined) return history.time[given]!;
-  const ready = history.kindOf('run', 'ready');
-  const nodes = new Set<string>();
-  for (let row = 0; row < history.length; row++) {
-    if (history.kind[row] !== ready) continue;
-    nodes.add(history.processes[history.process[row]!]!.participant);
-    if (nodes.size === history.header.nodes.length) return history.time[row]!;
-  }
-  return 0;
 }
 
 /** Converts a timeline to a candidate whose faults are not healed before the violation is due. */

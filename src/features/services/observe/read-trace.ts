@@ -1,6 +1,7 @@
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import { operationStepsOf } from '../../../../checkers/analysis/operation-steps.js';
 import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
+import { workloadStartTime } from '../../../../checkers/analysis/workload-start.js';
 import type { Checker } from '../../../../checkers/core/checker.js';
 import { quoteDeadEnds } from '../../../../checkers/core/member-output.js';
 import { examinesRefusals } from '../../../../checkers/core/obligations/checked-refusals.js';
@@ -8,7 +9,6 @@ import type { TrafficExchange } from '../../../history/exchange.js';
 import type { History } from '../../../history/history.js';
 import { readExitStatus } from '../../../history/recorded-why.js';
 import { listConnections } from '../../search/generate/member-pilot.js';
-import { workloadStartTime } from '../../search/shrink/timeline.js';
 import { listBeforeRequests } from '../model/routine.js';
 import type { GroupLookup } from '../model/step-address.js';
 import { omitTimerWork } from '../model/timer-work.js';

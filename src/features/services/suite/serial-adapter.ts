@@ -1,5 +1,5 @@
+import { workloadStartTime } from '../../../../checkers/analysis/workload-start.js';
 import { membersOf } from '../../clusters/members/section.js';
-import { workloadStartTime } from '../../search/shrink/timeline.js';
 import { SERIAL_ADAPTER_ADVICE } from '../compare/obligations.js';
 import { wereSentInTurn } from '../model/conflicts.js';
 import type { RaceScript } from '../observe/pair-scripts.js';
