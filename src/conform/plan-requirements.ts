@@ -1,10 +1,10 @@
 import { join, relative } from 'node:path';
 import { requirementsOf } from '../banks/system/requirements.js';
 import type { System } from '../banks/system/system.js';
+import { scenarioNameOf } from '../report/report.js';
+import type { PlannedRequirement } from '../report/requirements.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
-import { scenarioNameOf } from './report/conformance-run.js';
-import type { PlannedRequirement } from './report/requirements.js';
 
 /** Returns a system's requirements with the scenarios that test each. Their links are relative to the current directory. */
 export function planRequirements(system: System, scenarios: readonly Scenario[]): PlannedRequirement[] {

@@ -15,11 +15,11 @@ import { nameTrialSubject } from '../features/services/model/trials.js';
 import { countRealTimeJobs } from '../features/services/perform/sessions/shared-run.js';
 import type { DerivedSuite } from '../features/services/suite/suite.js';
 import { usesStdio } from '../hosts/node-api/transport.js';
+import { scenarioNameOf } from '../report/report.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { withAllCores } from '../support/shared-core.js';
 import { type Baseline, readBaseline } from './baseline/baseline-file.js';
 import { planRequirements } from './plan-requirements.js';
-import { scenarioNameOf } from './report/conformance-run.js';
 import type { ConformancePlan, SkipReason } from './report/summary.js';
 import { openConformanceScenarios, selectScenarios, testsDetails } from './select-scenarios.js';
 

@@ -13,13 +13,13 @@ import { UsageError } from '../app/usage-error.js';
 import { SYSTEMS } from '../banks/registry.js';
 import { requirementsOf } from '../banks/system/requirements.js';
 import type { System } from '../banks/system/system.js';
+import { scenarioNameOf } from '../report/report.js';
 import { openScenario } from '../run/open-scenario.js';
 import { findUnsupportedFault } from '../run/unsupported-faults.js';
 import { conditionsOf } from '../scenario/conditions.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { didYouMean, editDistance } from '../support/did-you-mean.js';
 import { sum } from '../support/numbers.js';
-import { scenarioNameOf } from './report/conformance-run.js';
 import { SKIP_REASONS } from './report/render-summary.js';
 import type { ConformanceScenario, SkipReason } from './report/summary.js';
 

@@ -1,9 +1,9 @@
 import { EXIT, exitCodeOf } from '../app/exit-code.js';
 import { withObligations } from '../app/reports/decide-again.js';
 import type { FinishedRun } from '../app/run/execute-runs.js';
+import { expectsShould, type PlannedRequirement } from '../report/requirements.js';
 import { violateExpectation } from '../run/scenario-obligations.js';
 import type { ConformanceRun } from './report/conformance-run.js';
-import { expectsShould, type PlannedRequirement } from './report/requirements.js';
 
 export type CountedRun = FinishedRun & Pick<ConformanceRun, 'warning'>;
 

@@ -1,3 +1,4 @@
+import { basename, extname } from 'node:path';
 import type { MaelstromStatistics } from '../../checkers/analysis/maelstrom-statistics.js';
 import type { RunExercise } from '../../checkers/core/exercise/exercise.js';
 import type { ExpectedVerdict } from '../../checkers/core/expected-verdict.js';
@@ -200,4 +201,9 @@ export function describeOrigin(report: Report): string {
 /** Returns a shell command that reproduces the report. */
 export function rerunCommandOf(report: Report): string {
   return [...report.program, ...report.again].map(quoteShellWord).join(' ');
+}
+
+/** Returns a scenario's file name without its extension. Unlike the title, it is never reworded. */
+export function scenarioNameOf(file: string): string {
+  return basename(file, extname(file));
 }

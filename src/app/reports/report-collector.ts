@@ -1,8 +1,8 @@
-import type { RequirementResult } from '../../conform/report/requirements.js';
 import type { History } from '../../history/history.js';
 import { type ExcuseTest, renderJunit, type SkippedSuite } from '../../report/ci/junit.js';
 import { renderCsv, renderMarkdown } from '../../report/ci/tables.js';
 import type { Report } from '../../report/report.js';
+import type { RequirementResult } from '../../report/requirements.js';
 import { PLAIN_LAYOUT } from '../../report/terminal/layout.js';
 import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import { exitCodeOf } from '../exit-code.js';

@@ -6,6 +6,7 @@ import { writeOutputFile } from '../../app/reports/output-paths.js';
 import { UsageError } from '../../app/usage-error.js';
 import { formatConformanceResults } from '../../conform/conclusion.js';
 import { conformanceScopeOf, DEFAULT_SIMULATED_SEEDS } from '../../conform/plan-suite.js';
+import { renderBadge } from '../../conform/report/badge.js';
 import { renderSummaryHtml, renderSummaryMarkdown } from '../../conform/report/render-summary.js';
 import { testConformance } from '../../conform/test-conformance.js';
 import { createShrinkPrinter } from '../../features/search/commands/shrink-printer.js';
@@ -15,7 +16,6 @@ import { MAX_CONFORMANCE_SEARCH_SEEDS } from '../../features/search/suite/genera
 import { createOperationTable, printDryRun } from '../../features/services/conform/dry-run-report.js';
 import { distributeConformance } from '../../features/workers/executors/run-on-workers.js';
 import { addWorkersFlags, parseWorkersFlags, type WorkersFlags } from '../../features/workers/queue-flags.js';
-import { renderBadge } from '../../report/ci/badge.js';
 import type { Report } from '../../report/report.js';
 import { tuneForLongSuite } from '../../support/v8-flags.js';
 import type { AddCommand } from '../command.js';

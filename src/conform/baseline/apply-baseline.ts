@@ -11,9 +11,10 @@ import { hasComparedChange } from '../../features/services/compare/obligations.j
 import { omitFindingData } from '../../features/services/report/data-findings.js';
 import type { ExcuseTest } from '../../report/ci/junit.js';
 import { escapeTerminal } from '../../report/escape.js';
+import { scenarioNameOf } from '../../report/report.js';
 import { isFailedGiven } from '../../run/scenario-obligations.js';
 import { pluralize } from '../../support/pluralize.js';
-import { type ConformanceRun, isInconclusive, scenarioNameOf } from '../report/conformance-run.js';
+import { type ConformanceRun, isInconclusive } from '../report/conformance-run.js';
 import type { ConformanceSummary } from '../report/summary.js';
 import { type Baseline, formatBaseline, scenarioOfBaselineLine } from './baseline-file.js';
 import {

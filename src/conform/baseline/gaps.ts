@@ -21,8 +21,8 @@ import type { ComparisonFinding } from '../../features/services/compare/findings
 import { listDataFindings, nameDataFindings, omitFindingData } from '../../features/services/report/data-findings.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
 import type { Report } from '../../report/report.js';
-import { scenarioNameOf } from '../report/conformance-run.js';
-import { followsExit, unmetFindingOf } from '../report/requirements.js';
+import { scenarioNameOf } from '../../report/report.js';
+import { followsExit, unmetFindingOf } from '../../report/requirements.js';
 import type { Baseline } from './baseline-file.js';
 
 export interface Gap {

@@ -1,4 +1,3 @@
-import { basename, extname } from 'node:path';
 import { operationStepsOf } from '../../../checkers/analysis/operation-steps.js';
 import { clientOperationsOf } from '../../../checkers/analysis/operations.js';
 import { lastRepliesOf } from '../../../checkers/analysis/replies.js';
@@ -10,6 +9,7 @@ import type { PromiseSpec } from '../../history/header.js';
 import type { History } from '../../history/history.js';
 import { isHarnessRead, RAW_BODY_FIELD } from '../../history/raw-requests.js';
 import type { Report } from '../../report/report.js';
+import type { DeclinedRequirement } from '../../report/requirements.js';
 
 /** One run of a conformance test, with the facts that the summary needs from its history. */
 export interface ConformanceRun {
@@ -34,12 +34,6 @@ export interface RunCoverage {
   properties: PropertyCoverage[];
   /** The requirements on `dump` and `outcome` that a node did not have to meet, because it does not support the request. */
   declined?: DeclinedRequirement[];
-}
-
-interface DeclinedRequirement {
-  requirement: string;
-  /** The type of the request that got error 10. */
-  request: string;
 }
 
 /** Whether the run met everything except the expectations of a `should`. */
@@ -73,11 +67,6 @@ function listDeclinedRequirements(history: History): DeclinedRequirement[] {
 
 /** Begins the name of each scenario that `conform` derives from a system file. */
 export const DERIVED_PREFIX = 'derived-';
-
-/** Returns a scenario's file name without its extension. Unlike the title, it is never reworded. */
-export function scenarioNameOf(file: string): string {
-  return basename(file, extname(file));
-}
 
 /**
  * Returns true if the run does not show how the node behaves in its scenario: it was interrupted, or it broke for a

@@ -12,10 +12,11 @@ import {
   summarizeComparison,
 } from '../../features/services/report/comparison.js';
 import type { SystemSpec } from '../../history/header.js';
+import { scenarioNameOf } from '../../report/report.js';
+import { assessRequirements, type PlannedRequirement, type RequirementResult } from '../../report/requirements.js';
 import { groupByKey } from '../../support/collections.js';
 import { pluralize } from '../../support/pluralize.js';
-import { type ConformanceRun, hasOnlyWarning, scenarioNameOf } from './conformance-run.js';
-import { assessRequirements, type PlannedRequirement, type RequirementResult } from './requirements.js';
+import { type ConformanceRun, hasOnlyWarning } from './conformance-run.js';
 import { isNotExercised } from './table.js';
 
 /** Why a scenario did not run, or did not run with every seed. */

@@ -1,3 +1,4 @@
+import type { CommandExtension } from '../../cli/command-extension.js';
 import type { Feature } from '../../feature.js';
 import { COURSE_FLAGS } from './command/flags.js';
 import type { CounterFlags } from './counters/show-counters.js';
@@ -6,24 +7,23 @@ import { wholeProgramBuilder } from './inputs/program-options.js';
 import { programTestbed } from './program/program-testbed.js';
 import { programSection } from './program/section.js';
 
+const COUNTERS_FLAG: CommandExtension<CounterFlags> = {
+  name: 'show --counters',
+  command: 'show',
+  addFlags: (command) =>
+    command
+      .option('--counters', 'print the performance counters of every node, or of the one given with --node')
+      .option('--json', 'with --counters, print JSON instead of a table'),
+  applies: ({ counters, json }) => counters === true || json === true,
+  run: async ([file], flags, console) =>
+    (await import('./counters/show-counters.js')).showCounters(file, flags, console),
+};
+
 export const coursesFeature: Feature = {
   name: 'courses',
-  commandExtensions: [
-    {
-      name: 'show --counters',
-      command: 'show',
-      addFlags: (command) =>
-        command
-          .option('--counters', 'print the performance counters of every node, or of the one given with --node')
-          .option('--json', 'with --counters, print JSON instead of a table'),
-      applies: ({ counters, json }: CounterFlags) => counters === true || json === true,
-      run: async ([file], flags: CounterFlags, console) =>
-        (await import('../courses/counters/show-counters.js')).showCounters(file, flags, console),
-    },
-  ],
   explainers: [finalStateExplainer, outputExplainer],
   sections: [programSection],
   testbeds: [programTestbed],
   scenarioBuilders: [wholeProgramBuilder],
-  commandExtensions: COURSE_FLAGS,
+  commandExtensions: [...COURSE_FLAGS, COUNTERS_FLAG],
 };

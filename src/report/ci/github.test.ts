@@ -1,6 +1,6 @@
 import { sampleReport } from '../../../test/support/report/sample-report.js';
-import type { RequirementResult } from '../../conform/report/requirements.js';
 import type { Report } from '../report.js';
+import type { RequirementResult } from '../requirements.js';
 import { annotateReports, renderGithubAnnotations, type SuiteFindings } from './github.js';
 
 const FAILED = {

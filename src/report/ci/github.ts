@@ -5,18 +5,13 @@
 
 import { findingIdOf, ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import { mayFollowFrom } from '../../../checkers/core/violation-order.js';
-import {
-  expectsShould,
-  findOwnerOfRule,
-  type RequirementResult,
-  unmetFindingOf,
-} from '../../conform/report/requirements.js';
 import { maskReportText } from '../../history/output-masking.js';
 import { groupByKey } from '../../support/collections.js';
 import { pluralize } from '../../support/pluralize.js';
 import { escapeTerminalData } from '../escape.js';
 import { deriveReportOutcome } from '../outcome.js';
 import { formatSeedSuffix, formatUnmetExpectation, type Report, reportTitle, rerunCommandOf } from '../report.js';
+import { expectsShould, findOwnerOfRule, type RequirementResult, unmetFindingOf } from '../requirements.js';
 import { firstViolationPerRule } from '../violations.js';
 import type { ExcuseTest } from './junit.js';
 

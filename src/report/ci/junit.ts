@@ -2,8 +2,6 @@ import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
-import { scenarioNameOf } from '../../conform/report/conformance-run.js';
-import type { RequirementResult } from '../../conform/report/requirements.js';
 import { pluralize } from '../../support/pluralize.js';
 import { escapeXml, escapeXmlData } from '../escape.js';
 import { deriveReportOutcome } from '../outcome.js';
@@ -14,7 +12,9 @@ import {
   type Report,
   reportTitle,
   rerunCommandOf,
+  scenarioNameOf,
 } from '../report.js';
+import type { RequirementResult } from '../requirements.js';
 import { explainUnknown, formatUncheckedRules } from '../terminal/check-table.js';
 import { renderTerminalReport } from '../terminal/terminal-report.js';
 import { countViolations } from '../violations.js';

@@ -30,9 +30,9 @@ import { isBlocking, type Obligation } from '../../../../../checkers/core/obliga
 import { createOutputDirectory, writeOutputFile } from '../../../../app/reports/output-paths.js';
 import type { RepetitionPolicy } from '../../../../app/run/confirm-run.js';
 import { formatScenarioFor } from '../../../../app/scenario-files.js';
-import { scenarioNameOf } from '../../../../conform/report/conformance-run.js';
 import type { History } from '../../../../history/history.js';
 import type { TrialTest } from '../../../../history/trial-events.js';
+import { scenarioNameOf } from '../../../../report/report.js';
 import type { RunResult } from '../../../../run/result.js';
 import { runScenario } from '../../../../run/run.js';
 import type { ScenarioRunOptions } from '../../../../run/run-options.js';

@@ -1,6 +1,6 @@
-import { type ConformanceSummary, type SkipReason, seedsOfScenario } from '../../conform/report/summary.js';
+import { escapeXml } from '../../report/escape.js';
 import { pluralize } from '../../support/pluralize.js';
-import { escapeXml } from '../escape.js';
+import { type ConformanceSummary, type SkipReason, seedsOfScenario } from './summary.js';
 
 const GREEN = '#2f7d32';
 const GRAY = '#6b6f76';

@@ -6,14 +6,14 @@
  * some problem occurs tests it. A requirement passes if all of its scenarios that ran have passed, and one of them checked its rules.
  */
 
-import { violatedRules } from '../../../checkers/core/expected-verdict.js';
-import { formatFindingId } from '../../../checkers/core/finding-id.js';
-import type { Verdict } from '../../../checkers/core/verdict.js';
-import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
-import type { Requirement } from '../../history/requirement.js';
-import type { Report } from '../../report/report.js';
-import { groupByKey } from '../../support/collections.js';
-import { type RunCoverage, scenarioNameOf } from './conformance-run.js';
+import { violatedRules } from '../../checkers/core/expected-verdict.js';
+import { formatFindingId } from '../../checkers/core/finding-id.js';
+import type { Verdict } from '../../checkers/core/verdict.js';
+import { violationsInReportOrder } from '../../checkers/core/violation-order.js';
+import type { Requirement } from '../history/requirement.js';
+import { groupByKey } from '../support/collections.js';
+import type { Report } from './report.js';
+import { scenarioNameOf } from './report.js';
 
 export interface PlannedRequirement extends Requirement {
   /** The names of the scenarios that test it. */
@@ -29,9 +29,16 @@ export interface RequirementResult
   failedIn?: string[];
 }
 
+/** A requirement that a node did not have to meet, because it does not support the request. */
+export interface DeclinedRequirement {
+  requirement: string;
+  /** The type of the request that got error 10. */
+  request: string;
+}
+
 /** What the assessment reads of a run's report. */
 type RunOutcome = Pick<Report, 'file' | 'asExpected' | 'checks' | 'unmet'> &
-  Partial<Pick<Report, 'because'> & Pick<RunCoverage, 'declined'> & { isWarning: boolean }>;
+  Partial<Pick<Report, 'because'> & { declined: DeclinedRequirement[]; isWarning: boolean }>;
 
 /** A violated rule or an unmet expectation of one run. */
 interface Problem {
