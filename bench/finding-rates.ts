@@ -3,9 +3,9 @@ import { createSeedTally, listViolatedRules, mergeTally } from '../src/features/
 import { runFirstSeed, type SeedBatchResult } from '../src/features/search/explore/try-seeds.js';
 import type { ExploreTask } from '../src/features/search/explore/worker.js';
 import { generateWithIngredients } from '../src/features/search/generate/plans.js';
-import { digestRun } from '../src/run/determinism.js';
+import { digestRun } from '../src/run/divergence.js';
+import { hasHostablePrograms } from '../src/run/launcher.js';
 import { toPortableScenario } from '../src/run/open-system.js';
-import { hasHostablePrograms } from '../src/run/user-programs.js';
 import { runWorkerPool } from '../src/run/worker-pool.js';
 import type { Scenario } from '../src/scenario/scenario.js';
 import { getOrCreate } from '../src/support/collections.js';

@@ -1,11 +1,6 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { saveScenarioDocument } from '../src/app/scenario-files.js';
-import {
-  isRestored,
-  reviewSnapshots,
-  simulateFromSnapshots,
-} from '../src/features/clusters/simulated/snapshot-runs.js';
 import { scenarioOfSeed } from '../src/features/search/explore/scenario-source.js';
 import {
   createSeedTally,
@@ -15,8 +10,9 @@ import {
   tallyRun,
 } from '../src/features/search/explore/tally.js';
 import { discardPooledProcesses } from '../src/features/simulators/lockstep/pool.js';
+import { isRestored, reviewSnapshots, simulateFromSnapshots } from '../src/features/simulators/native/snapshot-runs.js';
 import { repeatRun } from '../src/run/determinism.js';
-import { type CheckedRecording, checkInSimulation } from '../src/run/simulate.js';
+import { type CheckedRecording, checkInSimulation } from '../src/run/simulate-in-memory.js';
 import type { Scenario } from '../src/scenario/scenario.js';
 import { groupByKey } from '../src/support/collections.js';
 import { discardCommandCache } from '../src/support/command-cache.js';

@@ -11,6 +11,8 @@ import { LOG_FORMATS, type LogFormat } from './history/logs/read-log.js';
 import { EXPLAINERS } from './report/explainer.js';
 import type { Fault } from './run/faults/fault.js';
 import { FAULTS } from './run/faults/registry.js';
+import type { Launcher } from './run/launcher.js';
+import { LAUNCHERS } from './run/launcher.js';
 import { TESTBEDS, type Testbed } from './run/testbed.js';
 import { SECTIONS, type Section } from './scenario/section.js';
 
@@ -33,6 +35,7 @@ export interface Feature {
   faults?: readonly Fault[];
   explainers?: readonly RunExplainer[];
   testbeds?: readonly Testbed[];
+  launchers?: readonly Launcher[];
   sections?: readonly Section[];
 }
 
@@ -50,6 +53,7 @@ const CATALOG: { [Table in TableName]: Readonly<Record<string, NonNullable<Featu
   faults: FAULTS,
   explainers: EXPLAINERS,
   testbeds: TESTBEDS,
+  launchers: LAUNCHERS,
   sections: SECTIONS,
 };
 

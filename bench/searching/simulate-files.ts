@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { simulateFromSnapshots } from '../../src/features/clusters/simulated/snapshot-runs.js';
+import type { simulateFromSnapshots } from '../../src/features/simulators/native/snapshot-runs.js';
 import type { SnapshotUse } from '../../src/features/simulators/native/snapshots.js';
-import type { digestRun } from '../../src/run/determinism.js';
+import type { digestRun } from '../../src/run/divergence.js';
 import type { openScenario } from '../../src/run/open-scenario.js';
-import type { checkInSimulation } from '../../src/run/simulate.js';
+import type { checkInSimulation } from '../../src/run/simulate-in-memory.js';
 
 // Usage: simulate-files.js CHECKOUT snapshots|plain FILE... Simulates and checks scenarios in one process, as a worker of
 // that checkout's search does. Prints each verdict and digest as JSON.

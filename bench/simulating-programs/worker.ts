@@ -1,7 +1,7 @@
 import type { Transport } from '../../src/hosts/node-api/transport.js';
 import { openScenario } from '../../src/run/open-scenario.js';
 import { runScenario } from '../../src/run/run.js';
-import { checkInSimulation } from '../../src/run/simulate.js';
+import { checkInSimulation } from '../../src/run/simulate-in-memory.js';
 import { withNodeCommand, withSeed } from '../../src/scenario/overrides.js';
 import { inTempDir } from '../../test/campaigns/temp-dir.js';
 import { treeCpuSeconds } from '../tree-cpu.js';

@@ -5,7 +5,7 @@ import type { CheckRequest, Header } from '../../src/history/header.js';
 import { historyFromEvents } from '../../src/history/io/hand-written.js';
 import { parseHistory } from '../../src/history/io/read.js';
 import { openScenario } from '../../src/run/open-scenario.js';
-import { runInSimulation } from '../../src/run/simulate.js';
+import { runInSimulation } from '../../src/run/simulate-in-memory.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { testdataOf } from '../../test/support/checkers/checker-folder.js';
 import { CHECKER_ALIASES, CHECKERS } from '../registry.js';

@@ -7,7 +7,7 @@ import type { System } from '../banks/system/system.js';
 import { countPlannedOperations } from '../run/drivers/scenario-driver.js';
 import { createRunHeader } from '../run/header.js';
 import { openScenario, SCENARIO_CONTEXT } from '../run/open-scenario.js';
-import { checkInSimulation, runInSimulation } from '../run/simulate.js';
+import { checkInSimulation, runInSimulation } from '../run/simulate-in-memory.js';
 import { parseScenario } from '../scenario/parse.js';
 import { buildHistoryReport, runSelectedChecks } from './history-report.js';
 import { recoverScenario } from './recorded-scenario.js';

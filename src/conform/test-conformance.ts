@@ -10,6 +10,7 @@
 import { type AppContext, withSignal } from '../app/context.js';
 import { EXIT } from '../app/exit-code.js';
 import type { RunRequest } from '../app/options/run-request.js';
+import { probeLanguageLinks, withNativeFallback } from '../app/run/launcher-fallback.js';
 import { resolveSystemArgument } from '../app/system-argument.js';
 import type { System } from '../banks/system/system.js';
 import { shrinkFailure } from '../features/search/session/shrink-failures.js';
@@ -26,7 +27,6 @@ import {
 } from '../features/search/suite/keep-findings.js';
 import { createFirstRaces } from '../features/services/conform/first-races.js';
 import { createSessionPool } from '../features/services/perform/sessions/session-pool.js';
-import { probeLanguageLinks, withNativeFallback } from '../features/simulators/native-fallback.js';
 import { PLAIN_LAYOUT } from '../report/terminal/layout.js';
 import { addIfAbsent } from '../support/collections.js';
 import { concludeAfterShrinking, concludeSuite, exitCodeOfRuns, type TestedSuite } from './conclude-suite.js';

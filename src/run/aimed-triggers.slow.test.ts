@@ -1,7 +1,7 @@
 import { rowsOfKind } from '../../checkers/analysis/event-index.js';
 import { parseScenario } from '../scenario/parse.js';
 import { SCENARIO_CONTEXT } from './open-scenario.js';
-import { checkInSimulation } from './simulate.js';
+import { checkInSimulation } from './simulate-in-memory.js';
 import { findUnsupportedFault } from './unsupported-faults.js';
 
 const parse = (fault: string) =>

@@ -1,12 +1,14 @@
 import { join } from 'node:path';
 import { runTwice } from '../../test/support/run-twice.js';
 import { mutexLedger } from '../banks/mutex-ledger/system.js';
+import { countEventsToRepeat } from '../features/simulators/native/snapshot-runs.js';
 import type { NodeProgram } from '../hosts/node-api/program.js';
 import { openScenario } from '../run/open-scenario.js';
-import { runInSimulation } from '../run/simulate.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
-import { countEventsToRepeat, firstDivergence, repeatRun } from './determinism.js';
+import { repeatRun } from './determinism.js';
+import { firstDivergence } from './divergence.js';
+import { runInSimulation } from './simulate-in-memory.js';
 
 type Program = NodeProgram<never>;
 const reference = mutexLedger.program as Program;

@@ -1,5 +1,5 @@
 import { LinkLimitError, NotSimulableError } from '../hosts/sim/not-simulable-error.js';
-import type { Divergence } from './determinism.js';
+import type { Divergence } from './divergence.js';
 import type { RunResult } from './result.js';
 
 /** A result after which more seeds would only waste time or mislead. */

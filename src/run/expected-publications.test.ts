@@ -1,6 +1,6 @@
 import { parseScenario } from '../scenario/parse.js';
 import { SCENARIO_CONTEXT } from './open-scenario.js';
-import { checkInSimulation } from './simulate.js';
+import { checkInSimulation } from './simulate-in-memory.js';
 
 function parse(entry: string, nodes = '{count: 2}') {
   const text = `

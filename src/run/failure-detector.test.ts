@@ -10,9 +10,9 @@ import { createScenarioDriver } from './drivers/scenario-driver.js';
 import { createFailureDetector } from './failure-detector.js';
 import { createRunHeader } from './header.js';
 import { SCENARIO_CONTEXT } from './open-scenario.js';
-import { builtInProgram } from './process-programs.js';
 import { sinkRecorderFactory } from './recording.js';
 import { createRunner } from './runner/runner.js';
+import { builtInProgram } from './user-programs.js';
 
 const S = 1e9;
 /** A time at which all nodes are up and the clients have started. */

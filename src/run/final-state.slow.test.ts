@@ -12,7 +12,7 @@ import { createRunHeader } from './header.js';
 import { SCENARIO_CONTEXT } from './open-scenario.js';
 import { sinkRecorderFactory } from './recording.js';
 import { createRunner } from './runner/runner.js';
-import { runInSimulation } from './simulate.js';
+import { runInSimulation } from './simulate-in-memory.js';
 
 type Account = { account: string; version?: number; balance: number };
 

@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { withSeed } from '../scenario/overrides.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
 import { openScenario } from './open-scenario.js';
-import { checkInSimulation, runInSimulation } from './simulate.js';
+import { checkInSimulation, runInSimulation } from './simulate-in-memory.js';
 
 const SCENARIOS = [
   'mutex-ledger/reference-contention',

@@ -1,7 +1,7 @@
 import { rowsOfKind } from '../../checkers/analysis/event-index.js';
 import { parseScenario } from '../scenario/parse.js';
 import { SCENARIO_CONTEXT } from './open-scenario.js';
-import { runInSimulation } from './simulate.js';
+import { runInSimulation } from './simulate-in-memory.js';
 
 test.each([
   ['crash', false, false],

@@ -6,12 +6,12 @@ import type { NodeOutput } from '../hosts/sim/simulator.js';
 import type { Scenario } from '../scenario/scenario.js';
 import type { CheckOverrides } from './check-run.js';
 import type { ScenarioDriver } from './drivers/scenario-driver.js';
-import type { RunResult } from './result.js';
+import type { RunOutcome, RunResult, TestbedOptions } from './result.js';
 import type { RunProgress } from './runner/progress.js';
 import type { RunnerOptions } from './runner/runner.js';
-import type { Simulation, SimulationOutcome, SnapshotOption } from './simulate.js';
+import type { Simulation } from './simulate.js';
 
-export interface ScenarioRunOptions extends SnapshotOption {
+export interface ScenarioRunOptions extends TestbedOptions {
   host: { kind: 'sim' } | { kind: 'nats'; broker: string; external?: ExternalNodes };
   /** The folder in which the run's own folder is created. */
   out: string;
@@ -38,7 +38,7 @@ export interface ScenarioRunOptions extends SnapshotOption {
 /** A finished run. */
 export interface RecordedSimulation {
   history: Uint8Array;
-  outcome: SimulationOutcome;
+  outcome: RunOutcome;
   /** How long it took in real time. */
   seconds: number;
   /** Decoding is costly, so it is left until the traffic is needed. */

@@ -23,11 +23,11 @@ import { checkRun } from './check-run.js';
 import { createScenarioDriver } from './drivers/scenario-driver.js';
 import { RunNotStartedError } from './not-started-error.js';
 import { sinkRecorderFactory } from './recording.js';
-import type { RunResult } from './result.js';
+import type { RunOutcome, RunResult } from './result.js';
 import type { RunControl, ScenarioRunOptions } from './run-options.js';
 import { runProcesses, withBroker } from './run-processes.js';
 import { reportProgress } from './runner/progress.js';
-import { advanceInSlices, type SimulationOutcome, startSimulation } from './simulate.js';
+import { advanceInSlices, startSimulation } from './simulate.js';
 import type { InterruptedRun } from './simulation-watch.js';
 import { findFaultUnsupportedBy } from './unsupported-faults.js';
 
@@ -127,7 +127,7 @@ export function performRun(
   options: ScenarioRunOptions,
   control: RunControl,
   { run, folder, tap, afterVerdict }: RunPlace,
-): Promise<SimulationOutcome> {
+): Promise<RunOutcome> {
   const { signal, onProgress } = options;
   const path = join(folder, HISTORY_FILE);
   if (options.host.kind === 'sim') return runSimulated(scenario, path, options, control, tap);
@@ -159,7 +159,7 @@ async function runSimulated(
   { onProgress, onNotice, signal, pcap, snapshots }: ScenarioRunOptions,
   { driver, wrapRecorder = (recorder) => recorder, onStart, whileIdle }: RunControl,
   trafficTap: NetworkTap | undefined,
-): Promise<SimulationOutcome> {
+): Promise<RunOutcome> {
   const pcapFile = pcap === undefined ? undefined : openPcapFile(pcap);
   const tap = joinTaps(trafficTap, pcapFile?.tap);
   const sink = fileSink(path);

@@ -3,7 +3,8 @@ import { memorySink } from '../history/io/recorder/sinks.js';
 import { withSeed } from '../scenario/overrides.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
 import { openScenario } from './open-scenario.js';
-import { checkInSimulation, runInSimulation, simulate } from './simulate.js';
+import { simulate } from './simulate.js';
+import { checkInSimulation, runInSimulation } from './simulate-in-memory.js';
 
 const contention = openScenario(join(PACKAGE_ROOT, 'scenarios/mutex-ledger/reference-contention.yaml'));
 const historyBytes = (seed: number): Buffer => {

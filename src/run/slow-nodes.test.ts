@@ -9,9 +9,9 @@ import { checkRun } from './check-run.js';
 import { createScenarioDriver } from './drivers/scenario-driver.js';
 import { createRunHeader } from './header.js';
 import { SCENARIO_CONTEXT } from './open-scenario.js';
-import { builtInProgram } from './process-programs.js';
 import { sinkRecorderFactory } from './recording.js';
 import { createRunner } from './runner/runner.js';
+import { builtInProgram } from './user-programs.js';
 
 interface Conditions {
   /** What the host claims to be. The runner treats real nodes differently, but virtual time keeps the test exact. */

@@ -4,10 +4,13 @@ import { createSimulator, type Simulator, type SimulatorOptions } from '../hosts
 import type { Scenario } from '../scenario/scenario.js';
 import { listPlannedRows, SECTIONS } from '../scenario/section.js';
 import type { RunOutcome, TestbedOptions } from './result.js';
+import type { TestbedSetup } from './testbed-setup.js';
+import { nodesSetup } from './testbed-setup.js';
 
 /** One kind of thing that a scenario can test. The core has nodes, and a section of a scenario may select another kind. */
 export interface Testbed {
   name: string;
+  setup: TestbedSetup;
   /** Returns the fields that it adds to the header of a simulation. */
   describeSimulation(scenario: Scenario): Pick<Header, 'native' | 'adapterSimulator' | 'timerSlack' | 'date'>;
   /** Creates the host of a simulation. `options` has what holds for every testbed. Throws NotSimulableError. */
@@ -24,6 +27,7 @@ export interface TestbedSimulator extends Simulator {
 /** Programs that were written for Touchstone, and send all their messages through the relay. */
 export const nodesTestbed: Testbed = {
   name: 'nodes',
+  setup: nodesSetup,
   describeSimulation: () => ({}),
   simulate: (_scenario, options, listener) =>
     Object.assign(createSimulator(options, listener), {

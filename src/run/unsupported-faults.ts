@@ -2,7 +2,6 @@ import { findUnsupportedMemberFault, whyOnlySimulated } from '../features/cluste
 import { membersOf } from '../features/clusters/members/section.js';
 import { outsideOf } from '../features/clusters/outside/section.js';
 import { actsOnTraffic, needsProxies, type ProxyNeeds, whyNoProxies } from '../features/clusters/setup/proxy-use.js';
-import { hidesHandlers } from '../features/simulators/native/native-nodes.js';
 import { listedStallsOf, longStallsOf } from '../features/simulators/stalls/section.js';
 import { traitsOf } from '../history/traits.js';
 import type { Scenario } from '../scenario/scenario.js';
@@ -63,13 +62,6 @@ export function findFaultUnsupportedBy(
     findUnsupportedFault(host.kind, scenario) ??
     (isExternalBroker ? findUnsupportedFault('server', scenario) : undefined)
   );
-}
-
-/** Returns an error message if a fault waits for a handler that the simulator cannot see. */
-export function findHiddenHandler(scenario: Pick<Scenario, 'faults' | 'nodes' | 'simulator'>): string | undefined {
-  const plan = scenario.faults.find(({ trigger }) => hasTriggerKey(trigger, 'handling'));
-  if (plan === undefined || !hidesHandlers(scenario)) return undefined;
-  return `fault ${plan.number} (${plan.fault}) has "handling", but the native simulator cannot see which message a node on NATS is handling. Use when: {message: TYPE, arrived: true, after: DURATION} instead.`;
 }
 
 function hasTriggerKey(trigger: FaultTrigger, key: string): boolean {

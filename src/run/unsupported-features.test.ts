@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { parseScenario } from '../scenario/parse.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
 import { SCENARIO_CONTEXT } from './open-scenario.js';
-import { checkInSimulation } from './simulate.js';
+import { checkInSimulation } from './simulate-in-memory.js';
 import { findUnsupportedFeature } from './unsupported-features.js';
 
 /** Runs one step on a reference node and an example node, which does not implement migration. */

@@ -1,9 +1,7 @@
-import { programOf } from '../features/courses/program/section.js';
-import { nodeArgvOf } from '../features/simulators/lockstep/hosted/node-script.js';
-import { hasNativeNodes } from '../features/simulators/native/native-nodes.js';
-import { usesStdio } from '../hosts/node-api/transport.js';
+import type { System } from '../banks/system/system.js';
+import type { NodeProgram } from '../hosts/node-api/program.js';
+import type { NodeRun } from '../scenario/scenario.js';
 import { isPeer, type Scenario } from '../scenario/scenario.js';
-import { parseGoRunCommand } from '../support/go-command.js';
 
 /** Returns the commands that the scenario's nodes and clients run. It is empty if all of them are built in. */
 export function userCommandsOf({ nodes, client }: Pick<Scenario, 'nodes' | 'client'>): string[][] {
@@ -15,29 +13,11 @@ export function hasUserPrograms(scenario: Pick<Scenario, 'nodes' | 'client'>): b
   return userCommandsOf(scenario).length > 0;
 }
 
-/** Returns whether a worker can run a program in its own thread. It cannot under the native link, as with a cluster's adapter. */
-export function hasHostablePrograms(scenario: Pick<Scenario, 'nodes' | 'client' | 'simulator' | 'plans'>): boolean {
-  return !hasNativeNodes(scenario) && userCommandsOf(scenario).some(nodeArgvOf);
-}
-
-/** Returns whether a node has threads or goroutines that the simulator can stall. */
-export function hasStallableNodes(scenario: Pick<Scenario, 'nodes' | 'simulator'>): boolean {
-  return (
-    hasNativeNodes(scenario) ||
-    scenario.nodes.some(({ run }) => 'command' in run && usesStdio(run) && parseGoRunCommand(run.command) !== undefined)
-  );
-}
-
-/**
- * Replaces every mutant and every user's program with the reference implementation. Returns undefined if there is
- * nothing to replace, or no reference implementation.
- */
-export function withReferencePrograms(scenario: Scenario): Scenario | undefined {
-  if (scenario.definition.program === undefined || programOf(scenario) !== undefined) return undefined;
-  const { client, ...rest } = scenario;
-  if (client === undefined && scenario.nodes.every(({ run }) => 'reference' in run)) return undefined;
-  return {
-    ...rest,
-    nodes: scenario.nodes.map(({ id, run }) => ({ id, run: isPeer(run) ? run : { reference: true } })),
-  };
+/** Returns the program of a node that runs the reference implementation or a mutant. */
+export function builtInProgram(system: System, id: string, run: NodeRun): NodeProgram<never> {
+  if ('command' in run) throw new Error(`${id} runs an external program, not a built-in one`);
+  const reference = isPeer(run) ? system.peers?.[run.peer] : system.program;
+  const program = 'mutant' in run ? system.mutants[run.mutant]!.program : reference;
+  if (program === undefined) throw new Error(`${system.name} has no reference implementation for ${id}`);
+  return program as NodeProgram<never>;
 }

@@ -16,6 +16,13 @@ import { addSeenSecret, type SeenSecret, takeSeenSecrets } from '../support/seen
 import { withAllCores } from '../support/shared-core.js';
 import { openUnnamedFile } from '../support/unnamed-file.js';
 import { NODE_LINK_FLAGS, SIMULATION_V8_FLAGS } from '../support/v8-flags.js';
+import type { PortableScenario } from './open-system.js';
+
+/** A scenario, and the digest of its run in the programs' own processes. A worker must reproduce it before it hosts them. */
+export interface KnownRun {
+  scenario: PortableScenario;
+  digest: string;
+}
 
 /**
  * A task with a `hosting` field asks for its Node.js programs to be hosted in the worker. Such a program may hang, crash the

@@ -1,6 +1,6 @@
+import { describeEarlyStop } from '../../src/app/run/early-stop-text.js';
 import { createSeedTally, mergeTally, type SeedTally } from '../../src/features/search/explore/tally.js';
 import type { SeedBatchResult } from '../../src/features/search/explore/try-seeds.js';
-import { describeEarlyStop } from '../../src/features/search/session/early-stop.js';
 
 /** A batch that stopped early must not look like a pass, so the stop counts as a broken run. */
 export function tallyOfBatch({ tally, stop }: SeedBatchResult): SeedTally {

@@ -4,7 +4,7 @@ import { SYSTEMS } from '../../src/banks/registry.js';
 import { createSeedTally, mergeTally, type SeedTally, tallyRun } from '../../src/features/search/explore/tally.js';
 import type { History } from '../../src/history/history.js';
 import { SCENARIO_CONTEXT } from '../../src/run/open-scenario.js';
-import { checkInSimulation } from '../../src/run/simulate.js';
+import { checkInSimulation } from '../../src/run/simulate-in-memory.js';
 import { parseScenario } from '../../src/scenario/parse.js';
 import type { Campaign } from './campaign.js';
 import {

@@ -4,7 +4,7 @@ import { isReproducible, writeShrunkScenario } from '../../src/features/search/s
 import { type ShrunkScenario, shrink } from '../../src/features/search/shrink/shrink.js';
 import { countPlannedOperations } from '../../src/run/drivers/scenario-driver.js';
 import { openScenario } from '../../src/run/open-scenario.js';
-import { checkInSimulation } from '../../src/run/simulate.js';
+import { checkInSimulation } from '../../src/run/simulate-in-memory.js';
 import { withSeed } from '../../src/scenario/overrides.js';
 import type { Scenario } from '../../src/scenario/scenario.js';
 import type { Campaign, CampaignAnalysis } from './campaign.js';

@@ -2,7 +2,7 @@ import { rowsOfKind, txAt } from '../../checkers/analysis/event-index.js';
 import { type SeedTally, tallyRun } from '../../src/features/search/explore/tally.js';
 import type { History } from '../../src/history/history.js';
 import { SCENARIO_CONTEXT } from '../../src/run/open-scenario.js';
-import { checkInSimulation } from '../../src/run/simulate.js';
+import { checkInSimulation } from '../../src/run/simulate-in-memory.js';
 import { parseScenario } from '../../src/scenario/parse.js';
 import type { Scenario } from '../../src/scenario/scenario.js';
 import type { Campaign } from './campaign.js';

@@ -3,7 +3,7 @@ import { type ScenarioSource, scenarioOfSeed } from '../../src/features/search/e
 import { tallyRun } from '../../src/features/search/explore/tally.js';
 import { searchPolicyOf } from '../../src/features/search/explore/try-seeds.js';
 import { repeatRun } from '../../src/run/determinism.js';
-import { checkInSimulation } from '../../src/run/simulate.js';
+import { checkInSimulation } from '../../src/run/simulate-in-memory.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { NATIVE_COUNTERS } from '../support/native-counters.js';
 import type { Campaign } from './campaign.js';

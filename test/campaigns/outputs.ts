@@ -8,7 +8,7 @@ import { createSeedTally, type SeedTally } from '../../src/features/search/explo
 import { setRuledOutVerdicts } from '../../src/history/import-notes.js';
 import { parseHistory } from '../../src/history/io/read.js';
 import { RECORDED_SCENARIO_CONTEXT } from '../../src/run/open-scenario.js';
-import { checkInSimulation } from '../../src/run/simulate.js';
+import { checkInSimulation } from '../../src/run/simulate-in-memory.js';
 import { withSeed } from '../../src/scenario/overrides.js';
 import { parseScenario } from '../../src/scenario/parse.js';
 import type { Campaign } from './campaign.js';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { tallyRun } from '../../src/features/search/explore/tally.js';
 import { openScenario } from '../../src/run/open-scenario.js';
-import { checkInSimulation } from '../../src/run/simulate.js';
+import { checkInSimulation } from '../../src/run/simulate-in-memory.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { guardFolder } from '../../src/support/process-groups.js';

@@ -5,7 +5,7 @@ import { type ScenarioSource, scenarioOfSeed } from '../../src/features/search/e
 import { evaluateExploration } from '../../src/features/search/explore/search-obligations.js';
 import { tallyRun } from '../../src/features/search/explore/tally.js';
 import { repeatRun } from '../../src/run/determinism.js';
-import { checkInSimulation } from '../../src/run/simulate.js';
+import { checkInSimulation } from '../../src/run/simulate-in-memory.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import type { Campaign } from './campaign.js';

@@ -7,7 +7,7 @@ import { createHistoryEditor } from '../../src/features/selftest/history-editor.
 import type { History } from '../../src/history/history.js';
 import { parseHistory } from '../../src/history/io/read.js';
 import { openScenario } from '../../src/run/open-scenario.js';
-import { runInSimulation } from '../../src/run/simulate.js';
+import { runInSimulation } from '../../src/run/simulate-in-memory.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 
 /** For each kind of local event: a checker that must not pass without it. No rule depends on the other kinds alone. */

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { violatedRules } from '../../checkers/core/expected-verdict.js';
 import { openScenario } from '../../src/run/open-scenario.js';
-import { runInSimulation } from '../../src/run/simulate.js';
+import { runInSimulation } from '../../src/run/simulate-in-memory.js';
 
 /** Simulates one server. `operations` start on line 2, one per line. `handle` maps a request and a Map to the reply's fields. */
 export function simulateWithServer(

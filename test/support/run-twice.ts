@@ -1,6 +1,7 @@
-import { type Divergence, repeatThoroughly } from '../../src/run/determinism.js';
+import { repeatThoroughly } from '../../src/run/determinism.js';
+import type { Divergence } from '../../src/run/divergence.js';
 import type { RunResult } from '../../src/run/result.js';
-import { runInSimulation } from '../../src/run/simulate.js';
+import { runInSimulation } from '../../src/run/simulate-in-memory.js';
 import type { Scenario } from '../../src/scenario/scenario.js';
 
 /** Runs a scenario and repeats it, unless it hangs. */

@@ -82,7 +82,7 @@ const KNOWS_MEMBERS = [
   'src/history/traits.ts',
   // The code that chooses a run's host, assembles its parts, and hands work to those that exist.
   'src/app/run/host-choice.ts',
-  'src/features/simulators/simulated-programs.ts',
+  'src/features/simulators/launchers.ts',
   'src/features/clusters/outside/scenario.ts',
   'src/run/process-programs.ts',
   'src/run/runner/components.ts',

@@ -3,7 +3,7 @@ import type { Header } from '../../../src/history/header.js';
 import { historyFromEvents } from '../../../src/history/io/hand-written.js';
 import { FAULTS } from '../../../src/run/faults/registry.js';
 import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
-import { checkInSimulation } from '../../../src/run/simulate.js';
+import { checkInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 import { concludeRun } from '../obligations/conclude.js';
 import { isBlocking, isNote } from '../obligations/obligation.js';

@@ -2,24 +2,24 @@ import { readFileSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { listFindingIds } from '../../../checkers/core/finding-id.js';
 import { concludeIncomplete } from '../../../checkers/core/obligations/conclude.js';
+import type { Symptom } from '../../features/services/report/causes.js';
+import { discardPooledProcesses } from '../../features/simulators/lockstep/pool.js';
+import { hasNativeNodes } from '../../features/simulators/native/native-nodes.js';
 import {
   allowSnapshots,
   hasUntestedSnapshot,
   isRestored,
   reviewSnapshots,
-} from '../../features/clusters/simulated/snapshot-runs.js';
-import { traceDivergence } from '../../features/search/explore/traced-runs.js';
-import { formatCallDifference } from '../../features/search/session/early-stop.js';
-import type { Symptom } from '../../features/services/report/causes.js';
-import { discardPooledProcesses } from '../../features/simulators/lockstep/pool.js';
-import { hasNativeNodes } from '../../features/simulators/native/native-nodes.js';
+} from '../../features/simulators/native/snapshot-runs.js';
+import { formatCallDifference } from '../../features/simulators/native/traced-runs.js';
+import { recordInterruptibly } from '../../features/simulators/record-interruptibly.js';
 import { escapeTerminal } from '../../report/escape.js';
-import { firstDivergence } from '../../run/determinism.js';
+import { firstDivergence } from '../../run/divergence.js';
 import { searchHostOf } from '../../run/host-traits.js';
+import { traceDivergence } from '../../run/launcher.js';
 import type { RunResult } from '../../run/result.js';
 import { runScenario } from '../../run/run.js';
 import type { ScenarioRunOptions } from '../../run/run-options.js';
-import { recordInterruptibly } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import type { AppContext } from '../context.js';
 

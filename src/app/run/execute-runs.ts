@@ -1,18 +1,16 @@
 import { setImmediate } from 'node:timers/promises';
 import type { RunCoverage } from '../../conform/report/conformance-run.js';
-import { membersOf } from '../../features/clusters/members/section.js';
-import { outsideOf } from '../../features/clusters/outside/section.js';
 import { occupiesFixedPorts } from '../../features/clusters/setup/proxy-use.js';
 import { canShareMembers, type SessionPool } from '../../features/services/perform/sessions/session-pool.js';
 import type { History } from '../../history/history.js';
 import { readHistoryFile } from '../../history/io/read.js';
 import type { Report } from '../../report/report.js';
 import type { EarlyStop } from '../../run/early-stop.js';
+import { testbedOf } from '../../run/testbed.js';
 import { type AppContext, withSignal } from '../context.js';
 import { EXIT, exitCodeOf } from '../exit-code.js';
 import { type RunRequest, withoutAddedChecks } from '../options/run-request.js';
 import { buildUnreadableReport } from '../reports/unreadable-report.js';
-import { UsageError } from '../usage-error.js';
 import type { RepetitionPolicy } from './confirm-run.js';
 import { describeHostChoice } from './host-choice.js';
 import type { PlannedRun } from './plan-runs.js';
@@ -80,12 +78,8 @@ export function executeRuns(
   context: AppContext,
   observer: RunObserver,
 ): Promise<{ interrupted: boolean; isCutShort: boolean }> {
-  const sharing = planned.filter(({ scenario }) => (outsideOf(scenario) ?? membersOf(scenario))?.parallel === false);
-  if (jobs !== 1 && sharing.length > 1)
-    throw new UsageError(
-      (nameOf) =>
-        `${sharing[0]!.scenario.file} uses an outside system, which parallel runs would share and reset for each other. Pass ${nameOf('--jobs')} 1, or set "parallel: true" under "outside" if each setup creates a system of its own.`,
-    );
+  const scenarios = planned.map(({ scenario }) => scenario);
+  if (jobs !== 1) for (const [{ setup }, own] of Map.groupBy(scenarios, testbedOf)) setup.ensureParallel(own);
   const plain = withoutAddedChecks(request);
   const tasks = planned.map(
     (run, index): RunTask => ({ ...run, index, request: run.keepsOwnChecks ? plain : request }),
@@ -174,7 +168,11 @@ export function executeRuns(
 
 /** Simulations use a worker even for one job, unless they have a custom checker, which may be an object of this process. */
 function needsWorkers(planned: readonly PlannedRun[], jobs: number, { checkers }: RunRequest): boolean {
-  if (planned.some(({ scenario, hostChoice }) => hostChoice.kind !== 'sim' && occupiesFixedPorts(scenario)))
+  if (
+    planned.some(
+      ({ scenario, hostChoice }) => hostChoice.kind !== 'sim' && testbedOf(scenario).setup.hasFixedPorts(scenario),
+    )
+  )
     return false;
   const areSimulated = planned.every(({ hostChoice }) => hostChoice.kind === 'sim');
   return planned.length > 1 && (jobs > 1 || (areSimulated && checkers.every((checker) => typeof checker === 'string')));

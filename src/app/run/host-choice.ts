@@ -1,11 +1,11 @@
-import { membersOf } from '../../features/clusters/members/section.js';
-import { programOf } from '../../features/courses/program/section.js';
 import { trialsOf } from '../../features/services/definition/trials.js';
 import { whyNoSimulator } from '../../features/simulators/native/availability.js';
-import { hasNativeNodes } from '../../features/simulators/native/native-nodes.js';
 import type { ExternalNodes } from '../../hosts/process/join/external-nodes.js';
 import { parseBrokerChoice } from '../../nats/open-broker.js';
 import { needsBroker, stdioNodesOf } from '../../run/header.js';
+import type { LaunchedScenario } from '../../run/launcher.js';
+import { builtInLauncher, launcherOf } from '../../run/launcher.js';
+import { testbedOf } from '../../run/testbed.js';
 import { findUnsupportedFault } from '../../run/unsupported-faults.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { didYouMean } from '../../support/did-you-mean.js';
@@ -53,7 +53,7 @@ function chooseSimulatorOrBroker(
         `${nameOf('--sim')} cannot be combined with ${nameOf('--nats')}, because the simulator has no broker.`,
     );
   if (options.nats !== undefined) validateBroker(options.nats, '--nats');
-  if (scenario.host === 'sim' && options.nats !== undefined && membersOf(scenario) === undefined)
+  if (scenario.host === 'sim' && options.nats !== undefined && !testbedOf(scenario).setup.mayLeaveSimulator(scenario))
     throw new UnsupportedHostError(
       (nameOf) => `${scenario.file} sets host: sim, so it cannot run with ${nameOf('--nats')}.`,
     );
@@ -84,15 +84,13 @@ export function externalNodesOf(host: HostChoice): readonly string[] {
   return host.kind === 'sim' ? [] : (host.external?.nodes ?? []);
 }
 
-type HostedScenario = Pick<Scenario, 'nodes' | 'client' | 'plans' | 'simulator'>;
-
 /** Describes the host as a phrase, without any credentials in the broker's URL. */
-export function describeHostChoice(host: HostChoice, scenario?: HostedScenario): string {
-  if (host.kind === 'sim') return scenario && hasNativeNodes(scenario) ? 'in native simulation' : 'in simulation';
+export function describeHostChoice(host: HostChoice, scenario?: LaunchedScenario): string {
+  if (host.kind === 'sim') return (scenario ? launcherOf(scenario) : builtInLauncher).where;
   if (host.external !== undefined)
     return `${describeHostChoice({ kind: 'nats', broker: host.broker })} with external ${host.external.nodes.join(', ')}`;
-  if ((scenario && programOf(scenario)) !== undefined) return 'in real time';
-  if ((scenario && membersOf(scenario)) !== undefined) return 'on real servers';
+  const phrase = scenario && testbedOf(scenario).setup.describeRealTime(scenario);
+  if (phrase !== undefined) return phrase;
   if (scenario !== undefined && !needsBroker(scenario)) return 'over stdio';
   if (host.broker === 'embedded') return 'on the embedded broker';
   return host.broker === 'server' ? 'on nats-server' : `on ${withoutCredentials(host.broker)}`;

@@ -1,10 +1,8 @@
 import { resolve } from 'node:path';
 import type { System } from '../../banks/system/system.js';
-import { ensureMembersRunnable } from '../../features/clusters/setup/member-setup.js';
 import { ensurePcapPossible } from '../../features/clusters/setup/pcap-option.js';
-import { ensureMembersSimulable } from '../../features/simulators/missing-simulator.js';
-import { createProgramPreparer } from '../../features/simulators/simulated-programs.js';
 import { openScenario, SCENARIO_CONTEXT } from '../../run/open-scenario.js';
+import { testbedOf } from '../../run/testbed.js';
 import { withSeed } from '../../scenario/overrides.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { ScenarioError } from '../../scenario/scenario-error.js';
@@ -14,6 +12,7 @@ import type { RunRequest } from '../options/run-request.js';
 import { createOutputDirectory, ensureDirectoryWritable } from '../reports/output-paths.js';
 import { UsageError } from '../usage-error.js';
 import { chooseHost, externalNodesOf, type HostChoice, type HostFlags, UnsupportedHostError } from './host-choice.js';
+import { createProgramPreparer } from './launcher-fallback.js';
 import { ensureProgramsRunnable } from './node-programs.js';
 import { createScenarioOverride, type RunOverrides } from './scenario-overrides.js';
 
@@ -57,12 +56,11 @@ export function planRuns(
     }
   });
   if (first === undefined) throw new UsageError('none of these scenarios can run on the requested host.');
-  for (const { scenario, hostChoice } of [first, ...others])
-    if (hostChoice.kind === 'sim' && !isRemote) ensureMembersSimulable(scenario);
-  // The scenarios of a suite share their system.
-  const bySystem = new Map([first, ...others].map((run) => [run.scenario.definition, run]));
-  for (const { scenario, hostChoice } of isRemote ? [] : bySystem.values())
-    ensureMembersRunnable(scenario, hostChoice.kind === 'sim');
+  for (const [{ setup }, runs] of Map.groupBy([first, ...others], ({ scenario }) => testbedOf(scenario)))
+    setup.prepare(
+      runs.map(({ scenario, hostChoice }) => ({ scenario, isSimulated: hostChoice.kind === 'sim' })),
+      { isRemote, onNotice },
+    );
   const isMoved = ({ scenario, hostChoice }: PlannedRun) => scenario.host === 'sim' && hostChoice.kind !== 'sim';
   if (request.nats === undefined && [first, ...others].some(isMoved))
     onNotice('Note: this machine lacks the native simulator, so kept findings run in real time. --sim shows why.');

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
-import type { KnownRun } from '../../features/search/explore/hosted-work.js';
 import { countNearbySchedules } from '../../features/search/kept/nearby-schedule.js';
+import { hasHostablePrograms } from '../../run/launcher.js';
 import { toPortableScenario } from '../../run/open-system.js';
-import { hasHostablePrograms, userCommandsOf } from '../../run/user-programs.js';
-import { runWorkerPool } from '../../run/worker-pool.js';
+import { userCommandsOf } from '../../run/user-programs.js';
+import { type KnownRun, runWorkerPool } from '../../run/worker-pool.js';
 import { groupByKey } from '../../support/collections.js';
 import { listSecrets } from '../../support/redact.js';
 import type { AppContext } from '../context.js';

@@ -2,21 +2,20 @@ import { writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
-import { allowSnapshots, isDueToSnapshots, reviewSnapshots } from '../../features/clusters/simulated/snapshot-runs.js';
+import { noteRealTimeRun } from '../../features/clusters/setup/missing-simulator.js';
 import { countNearbySchedules } from '../../features/search/kept/nearby-schedule.js';
 import { trialsOf } from '../../features/services/definition/trials.js';
 import { confirmFinding, mergeDataFindings } from '../../features/services/perform/sessions/confirm-finding.js';
 import type { SessionPool } from '../../features/services/perform/sessions/session-pool.js';
 import { makeRoomFor, recordOnSharedMembers } from '../../features/services/perform/sessions/shared-run.js';
-import { noteRealTimeRun } from '../../features/simulators/missing-simulator.js';
-import { hasNativeNodes } from '../../features/simulators/native/native-nodes.js';
-import { describeNativeFallback, ensureNativeFallback } from '../../features/simulators/native-fallback.js';
-import { createProgramPreparer, reportSlowStartups } from '../../features/simulators/simulated-programs.js';
+import { reportSlowStartups } from '../../features/simulators/native/slow-startups.js';
+import { allowSnapshots, isDueToSnapshots, reviewSnapshots } from '../../features/simulators/native/snapshot-runs.js';
 import { HistoryError } from '../../history/io/errors.js';
 import { LinkLimitError } from '../../hosts/sim/not-simulable-error.js';
 import { escapeTerminal, stringifySafely } from '../../report/escape.js';
 import { runToJson } from '../../report/json.js';
 import type { Report } from '../../report/report.js';
+import { launcherOf, tryLaunchers } from '../../run/launcher.js';
 import type { RunResult } from '../../run/result.js';
 import { runScenario } from '../../run/run.js';
 import type { RecordedSimulation, ScenarioRunOptions } from '../../run/run-options.js';
@@ -24,6 +23,7 @@ import type { RunProgress } from '../../run/runner/progress.js';
 import { hasUserPrograms } from '../../run/user-programs.js';
 import { withSimulator } from '../../scenario/overrides.js';
 import type { Scenario } from '../../scenario/scenario.js';
+import type { SimulatorChoice } from '../../scenario/simulator-choice.js';
 import { withErrorPath } from '../../support/error-path.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { publishWork } from '../../support/work-channel.js';
@@ -33,6 +33,7 @@ import { checkOverridesOf, formatOptions, parseOptions, type RunRequest } from '
 import { createOutputDirectory } from '../reports/output-paths.js';
 import { type ConfirmedRun, confirmRun, hasFailedRun, type RepetitionPolicy } from './confirm-run.js';
 import { describeHostChoice, type HostChoice, hostChoiceFlags } from './host-choice.js';
+import { createProgramPreparer } from './launcher-fallback.js';
 import type { PlannedRun } from './plan-runs.js';
 import { buildRunReport } from './run-report.js';
 
@@ -148,16 +149,17 @@ async function runInSuitableSimulator(
   context: AppContext,
 ): Promise<{ result: RunResult; options: ScenarioRunOptions }> {
   try {
-    return { result: await runScenario(scenario, { ...options, recorded: takeRecorded() }), options };
+    const attempt = (next?: SimulatorChoice) =>
+      next === undefined
+        ? runScenario(scenario, { ...options, recorded: takeRecorded() })
+        : runScenario(createProgramPreparer(context.onNotice)(withSimulator(scenario, next), options.host), options);
+    return { result: await tryLaunchers(scenario, attempt, context.onNotice), options };
   } catch (error) {
     if (isDueToSnapshots(error, options.snapshots) && !(error instanceof LinkLimitError)) {
       reviewSnapshots(options.snapshots, false);
       return runInSuitableSimulator(scenario, { ...options, snapshots: undefined }, takeRecorded, context);
     }
-    ensureNativeFallback(error, scenario);
-    context.onNotice(describeNativeFallback(error));
-    const native = createProgramPreparer(context.onNotice)(withSimulator(scenario, 'native'), options.host);
-    return { result: await runScenario(native, options), options };
+    throw error;
   }
 }
 
@@ -190,7 +192,7 @@ export function reportRun(
     seconds,
     showFlags: [...(baseReport.showFlags ?? []), ...showFlags(result, request)],
     hasUserPrograms: hasUserPrograms(scenario),
-    ...(result.host === 'sim' && hasNativeNodes(scenario) && { isNative: true }),
+    ...(result.host === 'sim' && launcherOf(scenario).name === 'native' && { isNative: true }),
   };
   const report = hooks.amendReport?.(fullReport, result) ?? fullReport;
   if (result.history !== undefined) {

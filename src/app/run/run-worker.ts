@@ -1,16 +1,15 @@
 import { readFileSync } from 'node:fs';
 import { measureCoverage } from '../../conform/report/conformance-run.js';
-import { type KnownRun, performHosted } from '../../features/search/explore/hosted-work.js';
 import { createSessionPool } from '../../features/services/perform/sessions/session-pool.js';
-import { withHostedNodes } from '../../features/simulators/lockstep/hosted/hosting.js';
-import { digestRun } from '../../run/determinism.js';
+import { digestRun } from '../../run/divergence.js';
+import { launcherOf } from '../../run/launcher.js';
 import { fromPortableScenario, type PortableScenario } from '../../run/open-system.js';
 import type { RunResult } from '../../run/result.js';
 import { observeHistoryPaths } from '../../run/run.js';
 import type { RecordedSimulation } from '../../run/run-options.js';
-import { checkRecording, recordInSimulation } from '../../run/simulate.js';
+import { checkRecording, recordInSimulation } from '../../run/simulate-in-memory.js';
 import { findUnsupportedFeature } from '../../run/unsupported-features.js';
-import { sendInterimResult, serveTasks } from '../../run/worker-pool.js';
+import { type KnownRun, sendInterimResult, serveTasks } from '../../run/worker-pool.js';
 import type { Activity } from '../../support/activity.js';
 import { addSecrets, type Secret } from '../../support/redact.js';
 import type { AppContext } from '../context.js';
@@ -79,9 +78,9 @@ async function recordHostedPass(
 ): Promise<RecordedSimulation | undefined> {
   let startedAt = 0;
   const openKnown = () => fromPortableScenario(known.scenario);
-  const recording = await performHosted(openKnown, known.digest, () => {
+  const recording = await launcherOf(scenario).hosting!.perform(openKnown, known.digest, () => {
     startedAt = performance.now();
-    return withHostedNodes(() => recordInSimulation(scenario, Infinity, {}));
+    return recordInSimulation(scenario, Infinity, {});
   });
   const { log, serialize, isCut: _, ...outcome } = recording;
   const history = serialize();

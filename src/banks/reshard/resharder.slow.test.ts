@@ -5,7 +5,7 @@ import type { History } from '../../history/history.js';
 import { findReshardings } from '../../history/reshardings.js';
 import { formatMigrationSummary } from '../../report/terminal/migration-summary.js';
 import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
-import { checkInSimulation, runInSimulation } from '../../run/simulate.js';
+import { checkInSimulation, runInSimulation } from '../../run/simulate-in-memory.js';
 import { parseScenario } from '../../scenario/parse.js';
 import { paxosBank } from '../paxos-bank/system.js';
 

@@ -8,7 +8,7 @@ import { clusterOf } from '../../features/clusters/adapter/api/members.js';
 import { discardPooledProcesses } from '../../features/simulators/lockstep/pool.js';
 import { openScenario } from '../../run/open-scenario.js';
 import { openSystemFile } from '../../run/open-system.js';
-import { checkInSimulation } from '../../run/simulate.js';
+import { checkInSimulation } from '../../run/simulate-in-memory.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'init-'));

@@ -8,7 +8,7 @@ import { SYSTEMS } from '../../banks/registry.js';
 import { renderJunit } from '../../report/ci/junit.js';
 import { PLAIN_LAYOUT } from '../../report/terminal/layout.js';
 import { openScenario } from '../../run/open-scenario.js';
-import { checkInSimulation } from '../../run/simulate.js';
+import { checkInSimulation } from '../../run/simulate-in-memory.js';
 import { renderBadge } from './badge.js';
 import { type ConformanceRun, measureCoverage } from './conformance-run.js';
 import { formatSummaryText, renderSummaryHtml, renderSummaryMarkdown } from './render-summary.js';

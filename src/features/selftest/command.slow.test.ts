@@ -5,7 +5,7 @@ import { CHECKERS } from '../../../checkers/registry.js';
 import { runCli } from '../../../test/support/cli/run-cli.js';
 import { withCheckerSilenced } from '../../../test/support/selftest/silence-checker.js';
 import { openScenario } from '../../run/open-scenario.js';
-import { runInSimulation } from '../../run/simulate.js';
+import { runInSimulation } from '../../run/simulate-in-memory.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import type { MutationAttempt } from './run-mutations.js';
 

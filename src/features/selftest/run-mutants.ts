@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import type { System } from '../../banks/system/system.js';
 import { openScenario } from '../../run/open-scenario.js';
-import { checkInSimulation } from '../../run/simulate.js';
+import { checkInSimulation } from '../../run/simulate-in-memory.js';
 import { withSeed } from '../../scenario/overrides.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 

@@ -5,7 +5,7 @@ import type { EventLine } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import { historyFromEvents } from '../../history/io/hand-written.js';
 import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
-import { checkInSimulation } from '../../run/simulate.js';
+import { checkInSimulation } from '../../run/simulate-in-memory.js';
 import { parseScenario } from '../../scenario/parse.js';
 import { HISTORY_MUTATIONS, type HistoryMutationName } from './mutations/catalog.js';
 import { rulesNeverViolated, runSystemMutants } from './run-mutants.js';

@@ -1,4 +1,3 @@
-import type { StreamNetwork } from '../../features/simulators/network/stream-network.js';
 import type { LazyJson } from '../../history/json/lazy-json.js';
 import type { RecordedStall } from '../../history/stall-events.js';
 import type { OrderClaims } from '../../run/relay/publication.js';
@@ -10,7 +9,7 @@ import type { SimulatedClock } from './clock.js';
 import type { SimulatedDisk } from './disk.js';
 
 /**
- * The running code of one incarnation: a built-in program (built-in-node.ts) or the user's process (lockstep/node.ts).
+ * The running code of one incarnation: a built-in program (built-in-node.ts) or the user's process (see `Launcher`).
  * The simulator implements inboxes, crashes, pauses, clocks and disks once, for both.
  */
 export interface SimulatedCode {
@@ -38,6 +37,21 @@ export interface SimulatedCode {
   end?(): void;
 }
 
+/** A user's program that a launcher has made ready for the simulator. */
+export interface LaunchedProgram {
+  /** Runs one incarnation, which begins after `bootDelay` ns. */
+  start(context: IncarnationContext, bootDelay: number): SimulatedCode;
+}
+
+/** What the simulator must tell the network between the machines' sockets. Messages between nodes do not use it. */
+export interface MachineNetwork {
+  /** Closes the sockets of a machine whose program has ended. After a power loss, their peers hear nothing. */
+  detach(node: string, losesPower: boolean): void;
+  pause(node: string, paused: boolean): void;
+  /** Reports the traffic so far to the listener. */
+  flushTraffic(): void;
+}
+
 /** What the simulator provides to an incarnation. */
 export interface IncarnationContext {
   node: string;
@@ -46,7 +60,7 @@ export interface IncarnationContext {
   seed: number;
   clock: SimulatedClock;
   disk: SimulatedDisk;
-  network: StreamNetwork;
+  network: MachineNetwork;
   stalls: LinkStalls;
   /** Returns whether the run's faults have ended. */
   isHealed(): boolean;

@@ -1,12 +1,4 @@
 import { constants } from 'node:os';
-import type { Inspection, InspectionRequest } from '../../features/clusters/adapter/api/inspection.js';
-import type { LinkCommand } from '../../features/simulators/lockstep/environment.js';
-import { startLockstepNode } from '../../features/simulators/lockstep/node.js';
-import type { NativeServer } from '../../features/simulators/native/program.js';
-import type { NetworkLayout } from '../../features/simulators/network/layout.js';
-import type { UdpGuarantees } from '../../features/simulators/network/routes.js';
-import { createStreamNetwork, type StreamNetwork } from '../../features/simulators/network/stream-network.js';
-import type { NetworkTap } from '../../features/simulators/network/tap.js';
 import type { ExitStatus, Host, HostListener } from '../host.js';
 import type { NodeProgram } from '../node-api/program.js';
 import { keyedRandom } from '../node-api/random.js';
@@ -15,30 +7,23 @@ import { startBuiltInNode } from './built-in-node.js';
 import { createSimulatedClock, type SimulatedClock } from './clock.js';
 import { createSimulatedDisk, type SimulatedDisk } from './disk.js';
 import { createEventQueue } from './event-queue.js';
-import type { IncarnationContext, SimulatedCode } from './incarnation.js';
+import type { IncarnationContext, LaunchedProgram, MachineNetwork, SimulatedCode } from './incarnation.js';
 import { createNodeScheduler, type NodeScheduler } from './node-scheduler.js';
 
 export interface SimulatorOptions {
   seed: number;
   /** What each node or client process runs: a built-in program, or the user's command. */
-  programs: Readonly<Record<string, NodeProgram<never> | LinkCommand>>;
+  programs: Readonly<Record<string, NodeProgram<never> | LaunchedProgram>>;
   /** Maximum time that a delivered message waits in a node's inbox before it is consumed, in ns. */
   inbox: number;
-  /** The addresses of the machines. By default each can only connect to itself. */
-  layout?: NetworkLayout;
+  /** Creates the machines' network. Only the users' programs can have sockets, so by default there is none. */
+  connect?: ((ports: NetworkPorts) => MachineNetwork) | undefined;
   /** Where goroutines stall. By default they do not. */
   stalls?: LinkStalls;
-  memberMachine?: Pick<NativeServer, 'timerSlack' | 'snapshots'>;
   /** Called whenever a node asks to be woken after `delay` ns. A link reports only the earliest timer of its program. */
   onTimer?: ((delay: number) => void) | undefined;
   /** Called before the simulator waits for a user's program. `isStartup` marks the first step of a native one, which may be long. */
   onStep?: IncarnationContext['onStep'];
-  tap?: NetworkTap | undefined;
-  /** Whether the listener gets the messages on the machines' connections. */
-  decodesTraffic?: boolean;
-  /** Whether a fault may have to keep all parts of a decoded request from its receiver. */
-  mayLoseRequests?: boolean;
-  udp?: UdpGuarantees | undefined;
   /** Whether a crash may lose unsynced writes. By default it may. */
   powerLoss?: boolean;
   /**
@@ -50,16 +35,19 @@ export interface SimulatorOptions {
   epoch?: number | undefined;
 }
 
+export interface NetworkPorts extends Pick<Host, 'now' | 'schedule'> {
+  /** Returns undefined once the simulator is closed. */
+  listener(): HostListener | undefined;
+}
+
 export interface Simulator extends Host {
   kind: 'sim';
-  readonly network: StreamNetwork;
+  readonly network: MachineNetwork;
   machineOf(node: string): Readonly<Machine>;
   /** `program` is for a machine that `programs` does not list. */
-  start(node: string, incarnation: number, program?: LinkCommand): void;
+  start(node: string, incarnation: number, program?: LaunchedProgram): void;
   replaceListener(listener: HostListener): void;
-  /** Present if there are members. It ends the run. */
-  inspect?(request: InspectionRequest): Inspection;
-  /** Crashes a member's program, if it has one, without notifying the listener. A power loss drops unsynced writes. */
+  /** Crashes a machine's program, if it has one, without notifying the listener. A power loss drops unsynced writes. */
   halt(node: string, losesPower: boolean, stream?: number): void;
   /** Advances virtual time until `done()` returns true or no actions are left. Throws NotSimulableError. */
   run(done: () => boolean): void;
@@ -83,6 +71,8 @@ export interface NodeOutput {
 /** How long a node that exits after a disk error takes to start again, in ns. Its disk may still be failing. */
 const REBOOT_TIME = 100e6;
 
+const NO_NETWORK: MachineNetwork = { detach() {}, pause() {}, flushTraffic() {} };
+
 /**
  * Runs nodes in virtual time. It is deterministic: the same seed and programs produce the same listener calls. A node
  * does not consume a message on delivery: each waits in a FIFO inbox for a random time.
@@ -99,21 +89,8 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
   /** Thrown by `run` rather than where it occurs, because that may be inside a call from the listener. */
   let failure: { error: unknown } | undefined;
 
-  const network = createStreamNetwork({
-    seed,
-    now: queue.now,
-    schedule: queue.schedule,
-    udp: options.udp,
-    layout: options.layout ?? { addresses: {} },
-    decide: (packet) => (isClosed ? undefined : listener.packetSent?.(packet)),
-    hasTotalLoss: (from, to) => !isClosed && listener.hasTotalLoss?.(from, to) === true,
-    onTraffic: (routes) => isClosed || listener.traffic?.(routes),
-    mayLoseRequests: options.mayLoseRequests,
-    onMessage: options.decodesTraffic
-      ? (...event) => (isClosed ? undefined : listener.wireMessage?.(...event))
-      : undefined,
-    tap: options.tap && ((packet) => isClosed || options.tap!(packet)),
-  });
+  const ports = { now: queue.now, schedule: queue.schedule, listener: () => (isClosed ? undefined : listener) };
+  const network = options.connect?.(ports) ?? NO_NETWORK;
 
   function machineOf(node: string): Machine {
     let machine = machines.get(node);
@@ -189,7 +166,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
       code:
         typeof program === 'function'
           ? startBuiltInNode(program, context)
-          : startLockstepNode(program, context, Math.max(0, bootedAt - queue.now())),
+          : program.start(context, Math.max(0, bootedAt - queue.now())),
       scheduler,
       hasDiskError: false,
     };

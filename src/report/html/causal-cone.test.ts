@@ -2,7 +2,7 @@ import { computeConsumption } from '../../history/consumption.js';
 import { createHappensBefore } from '../../history/happens-before.js';
 import type { History } from '../../history/history.js';
 import { RECORDED_SCENARIO_CONTEXT } from '../../run/open-scenario.js';
-import { runInSimulation } from '../../run/simulate.js';
+import { runInSimulation } from '../../run/simulate-in-memory.js';
 import { parseScenario } from '../../scenario/parse.js';
 import { CAUSAL_FUTURE, CAUSAL_PAST, computeCausalCone } from './causal-cone.js';
 

@@ -6,7 +6,7 @@ import { harnessOf } from '../../history/event.js';
 import { type HandWrittenEvent, historyFromEvents } from '../../history/io/hand-written.js';
 import { readLog } from '../../history/logs/read-log.js';
 import { RECORDED_SCENARIO_CONTEXT } from '../../run/open-scenario.js';
-import { runInSimulation } from '../../run/simulate.js';
+import { runInSimulation } from '../../run/simulate-in-memory.js';
 import { parseScenario } from '../../scenario/parse.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { describeEvent } from '../describe-event.js';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { RECORDED_SCENARIO_CONTEXT } from '../../run/open-scenario.js';
-import { runInSimulation } from '../../run/simulate.js';
+import { runInSimulation } from '../../run/simulate-in-memory.js';
 import { parseScenario } from '../../scenario/parse.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { totalMoneyOverTime } from './money-totals.js';

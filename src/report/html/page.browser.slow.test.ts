@@ -11,7 +11,7 @@ import { playLostUpdate, sampleServicePage } from '../../../test/support/report/
 import type { EventLine } from '../../history/event.js';
 import { LOG_FORMATS, readLog } from '../../history/logs/read-log.js';
 import { RECORDED_SCENARIO_CONTEXT } from '../../run/open-scenario.js';
-import { runInSimulation } from '../../run/simulate.js';
+import { runInSimulation } from '../../run/simulate-in-memory.js';
 import { parseScenario } from '../../scenario/parse.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import type { NodeLog } from '../node-log.js';

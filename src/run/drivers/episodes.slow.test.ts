@@ -5,7 +5,7 @@ import { readFaultPeriods } from '../../features/search/shrink/timeline.js';
 import type { History } from '../../history/history.js';
 import { parseScenario } from '../../scenario/parse.js';
 import { SCENARIO_CONTEXT } from '../open-scenario.js';
-import { checkInSimulation } from '../simulate.js';
+import { checkInSimulation } from '../simulate-in-memory.js';
 
 function open(workload: object, faults: readonly object[] = []) {
   const document = { system: 'bank', workload: { clients: 3, think: '50ms', ...workload }, faults };

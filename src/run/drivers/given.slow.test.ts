@@ -6,7 +6,7 @@ import { runCli } from '../../../test/support/cli/run-cli.js';
 import { shrink } from '../../features/search/shrink/shrink.js';
 import { openScenario } from '../open-scenario.js';
 import { isFailedGiven } from '../scenario-obligations.js';
-import { runInSimulation } from '../simulate.js';
+import { runInSimulation } from '../simulate-in-memory.js';
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), 'given-')));
 afterAll(() => rmSync(folder, { recursive: true }));

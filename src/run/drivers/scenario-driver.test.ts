@@ -3,7 +3,7 @@ import type { History } from '../../history/history.js';
 import { parseScenario } from '../../scenario/parse.js';
 import { earlyStopReason } from '../expectations.js';
 import { SCENARIO_CONTEXT } from '../open-scenario.js';
-import { checkInSimulation } from '../simulate.js';
+import { checkInSimulation } from '../simulate-in-memory.js';
 
 const HEAD = 'scenario: t\nsystem: paxos-bank\nnodes: {count: 3}\nconfig: {items: 6}\n';
 const PAY = 'do: {transfer: {from: 1, to: 2, amount: 1}}';

@@ -6,7 +6,7 @@ import type { History } from '../../history/history.js';
 import { parseScenario } from '../../scenario/parse.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { SCENARIO_CONTEXT } from '../open-scenario.js';
-import { checkInSimulation, runInSimulation } from '../simulate.js';
+import { checkInSimulation, runInSimulation } from '../simulate-in-memory.js';
 import type { WorkloadContext } from './driver.js';
 import { createRequestGenerator } from './requests.js';
 

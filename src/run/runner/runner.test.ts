@@ -9,8 +9,8 @@ import type { OperationCompletion } from '../clients/session.js';
 import type { ClientDriver, DriverContext } from '../drivers/driver.js';
 import { createRunHeader } from '../header.js';
 import { SCENARIO_CONTEXT } from '../open-scenario.js';
-import { builtInProgram } from '../process-programs.js';
 import { sinkRecorderFactory } from '../recording.js';
+import { builtInProgram } from '../user-programs.js';
 import { formatRunProgress } from './progress.js';
 import { createRunner } from './runner.js';
 

@@ -3,7 +3,7 @@ import { chooseRuleToShrink } from '../../../src/features/search/session/shrink-
 import { shrinkToFile } from '../../../src/features/search/shrink/scenario-file.js';
 import { openScenario } from '../../../src/run/open-scenario.js';
 import { runScenario } from '../../../src/run/run.js';
-import { checkInSimulation } from '../../../src/run/simulate.js';
+import { checkInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { withNodeCommand, withSeed } from '../../../src/scenario/overrides.js';
 import type { Scenario } from '../../../src/scenario/scenario.js';
 import type { Campaign, CampaignAnalysis } from '../campaign.js';

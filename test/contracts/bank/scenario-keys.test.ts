@@ -5,7 +5,7 @@ import { shrink } from '../../../src/features/search/shrink/shrink.js';
 import type { Message } from '../../../src/hosts/node-api/message.js';
 import type { NodeProgram } from '../../../src/hosts/node-api/program.js';
 import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
-import { runInSimulation } from '../../../src/run/simulate.js';
+import { runInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 import { expectCheckAgrees } from '../../support/run/check-agreement.js';
 

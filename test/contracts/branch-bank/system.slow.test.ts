@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { branchBank } from '../../../src/banks/branch-bank/system.js';
 import { openScenario } from '../../../src/run/open-scenario.js';
-import { runInSimulation } from '../../../src/run/simulate.js';
+import { runInSimulation } from '../../../src/run/simulate-in-memory.js';
 import type { Scenario } from '../../../src/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { testSystem } from '../../support/systems/system-contract.js';

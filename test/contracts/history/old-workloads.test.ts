@@ -5,7 +5,7 @@ import { SYSTEMS } from '../../../src/banks/registry.js';
 import type { System } from '../../../src/banks/system/system.js';
 import { readHistoryFile } from '../../../src/history/io/read.js';
 import { parseRecordedScenario } from '../../../src/run/open-scenario.js';
-import { checkInSimulation } from '../../../src/run/simulate.js';
+import { checkInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { correctNodeOf } from '../../support/saboteurs/correct-nodes.js';
 

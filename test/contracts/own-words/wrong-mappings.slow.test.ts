@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { openScenario } from '../../../src/run/open-scenario.js';
-import { runInSimulation } from '../../../src/run/simulate.js';
+import { runInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 
 const root = mkdtempSync(join(tmpdir(), 'wrong-mappings-'));

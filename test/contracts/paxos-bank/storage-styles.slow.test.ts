@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { discardPooledProcesses } from '../../../src/features/simulators/lockstep/pool.js';
 import { openScenario } from '../../../src/run/open-scenario.js';
-import { checkInSimulation } from '../../../src/run/simulate.js';
+import { checkInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { withNodeCommand } from '../../../src/scenario/overrides.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { PYTHON, testWithLanguages } from '../../support/examples/languages.js';

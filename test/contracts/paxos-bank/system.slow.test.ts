@@ -1,7 +1,7 @@
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import { paxosBank } from '../../../src/banks/paxos-bank/system.js';
 import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
-import { checkInSimulation } from '../../../src/run/simulate.js';
+import { checkInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 import { testSystem } from '../../support/systems/system-contract.js';
 

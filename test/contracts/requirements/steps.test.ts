@@ -1,7 +1,7 @@
 /** The steps that send what no operation would: `raw` and `probe`, and the expectations on their replies. */
 
 import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
-import { checkInSimulation } from '../../../src/run/simulate.js';
+import { checkInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { withMutant } from '../../../src/scenario/overrides.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 

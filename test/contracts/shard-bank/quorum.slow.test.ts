@@ -5,7 +5,7 @@ import {
   assignmentOutputLines,
 } from '../../../src/features/courses/inputs/input-scenario.js';
 import { RECORDED_SCENARIO_CONTEXT, SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
-import { checkInSimulation } from '../../../src/run/simulate.js';
+import { checkInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 import { checkAssignmentOutput } from '../../campaigns/outputs.js';
 

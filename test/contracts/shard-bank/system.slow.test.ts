@@ -1,7 +1,7 @@
 import { shardBank } from '../../../src/banks/shard-bank/system.js';
 import { explainUnknown } from '../../../src/report/terminal/check-table.js';
 import { openScenario, SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
-import { checkInSimulation } from '../../../src/run/simulate.js';
+import { checkInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { withSeed } from '../../../src/scenario/overrides.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 import { testSystem } from '../../support/systems/system-contract.js';

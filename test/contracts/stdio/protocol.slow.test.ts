@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { EXIT } from '../../../src/app/exit-code.js';
 import { openScenario } from '../../../src/run/open-scenario.js';
 import { runScenario } from '../../../src/run/run.js';
-import { runInSimulation } from '../../../src/run/simulate.js';
+import { runInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { withNodeCommand } from '../../../src/scenario/overrides.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { SYSTEMS } from '../../../src/banks/registry.js';
 import { openScenario, RECORDED_SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
-import { checkInSimulation } from '../../../src/run/simulate.js';
+import { checkInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { withSeed } from '../../../src/scenario/overrides.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';

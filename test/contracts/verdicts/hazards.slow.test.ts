@@ -2,7 +2,7 @@
 
 import { load } from 'js-yaml';
 import { RECORDED_SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
-import { checkInSimulation } from '../../../src/run/simulate.js';
+import { checkInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 import { expectCheckAgrees } from '../../support/run/check-agreement.js';
 

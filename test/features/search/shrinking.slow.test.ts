@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { shrink } from '../../../src/features/search/shrink/shrink.js';
 import { discardPooledProcesses } from '../../../src/features/simulators/lockstep/pool.js';
 import { openScenario } from '../../../src/run/open-scenario.js';
-import { checkInSimulation } from '../../../src/run/simulate.js';
+import { checkInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';

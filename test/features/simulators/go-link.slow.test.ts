@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { discardPooledProcesses } from '../../../src/features/simulators/lockstep/pool.js';
 import { openScenario } from '../../../src/run/open-scenario.js';
-import { runInSimulation } from '../../../src/run/simulate.js';
+import { runInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { withNodeCommand } from '../../../src/scenario/overrides.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { buildGoNode, testWithLanguages } from '../../support/examples/languages.js';

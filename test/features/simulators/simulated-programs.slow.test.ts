@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { discardPooledProcesses } from '../../../src/features/simulators/lockstep/pool.js';
 import { openScenario, SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
-import { runInSimulation } from '../../../src/run/simulate.js';
+import { runInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { withClientCommand } from '../../../src/scenario/overrides.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 import { compiledEntry, PACKAGE_ROOT } from '../../../src/support/package-root.js';

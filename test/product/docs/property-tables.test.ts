@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
-import { runInSimulation } from '../../../src/run/simulate.js';
+import { runInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 import { PROPERTY_FOLDERS } from '../../../tools/ci/named-properties.js';
 import { readRepositoryFile } from '../../../tools/lint/source-files.js';

@@ -1,5 +1,5 @@
 import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
-import { runInSimulation } from '../../../src/run/simulate.js';
+import { runInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { withMutant } from '../../../src/scenario/overrides.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 import { readRepositoryFile, repositoryFiles } from '../../../tools/lint/source-files.js';

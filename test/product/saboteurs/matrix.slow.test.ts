@@ -6,7 +6,7 @@ import { buildMaelstromScenario } from '../../../src/features/maelstrom/command/
 import { MAELSTROM_SYSTEMS } from '../../../src/features/maelstrom/workloads/workloads.js';
 import type { NodeProgram } from '../../../src/hosts/node-api/program.js';
 import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
-import { checkInSimulation } from '../../../src/run/simulate.js';
+import { checkInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 import { correctNodeOf } from '../../support/saboteurs/correct-nodes.js';
 import { LEGAL } from '../../support/saboteurs/legal.js';

@@ -5,7 +5,7 @@ import { createPilotScenario, deriveScenario } from '../../../src/features/searc
 import { ERROR_CODES } from '../../../src/history/error-codes.js';
 import type { Message } from '../../../src/hosts/node-api/message.js';
 import type { NodeProgram } from '../../../src/hosts/node-api/program.js';
-import { checkInSimulation } from '../../../src/run/simulate.js';
+import { checkInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { correctNodeOf } from '../../support/saboteurs/correct-nodes.js';
 import { sabotageProgram, UNAVAILABLE } from '../../support/saboteurs/saboteurs.js';
 

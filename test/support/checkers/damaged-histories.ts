@@ -6,7 +6,7 @@ import { createHistoryEditor, type HistoryEditor } from '../../../src/features/s
 import type { History } from '../../../src/history/history.js';
 import { parseHistory } from '../../../src/history/io/read.js';
 import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
-import { checkInSimulation } from '../../../src/run/simulate.js';
+import { checkInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 
 /** One way in which a correct node may report badly. */

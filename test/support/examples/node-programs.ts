@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { discardPooledProcesses } from '../../../src/features/simulators/lockstep/pool.js';
 import { openScenario } from '../../../src/run/open-scenario.js';
 import type { RunResult } from '../../../src/run/result.js';
-import { runInSimulation } from '../../../src/run/simulate.js';
+import { runInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { withNodeCommand } from '../../../src/scenario/overrides.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 

@@ -7,7 +7,7 @@ import type { Transport } from '../../../src/hosts/node-api/transport.js';
 import { openScenario } from '../../../src/run/open-scenario.js';
 import type { RunResult } from '../../../src/run/result.js';
 import { runScenario } from '../../../src/run/run.js';
-import { runInSimulation } from '../../../src/run/simulate.js';
+import { runInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { LINKED_PYTHON } from './python-programs.js';
 

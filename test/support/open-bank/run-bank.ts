@@ -2,7 +2,7 @@ import type { BankConfig } from '../../../src/banks/bank/config.js';
 import { bank } from '../../../src/banks/bank/system.js';
 import type { NodeProgram } from '../../../src/hosts/node-api/program.js';
 import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
-import { checkInSimulation } from '../../../src/run/simulate.js';
+import { checkInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 
 /** Random partitions, crashes and message loss throughout a workload of 300 operations. */

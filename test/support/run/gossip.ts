@@ -4,7 +4,7 @@ import type { Handlers, NodeProgram } from '../../../src/hosts/node-api/program.
 import type { SingleRequestOperation } from '../../../src/run/clients/operation.js';
 import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
 import type { RunResult } from '../../../src/run/result.js';
-import { runInSimulation } from '../../../src/run/simulate.js';
+import { runInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 
 /** How the nodes of a small open system behave. They keep a set, and send it to their peers periodically. */

@@ -9,7 +9,7 @@ import { PLAIN_LAYOUT } from '../../../src/report/terminal/layout.js';
 import { renderTerminalReport } from '../../../src/report/terminal/terminal-report.js';
 import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
 import type { RunResult } from '../../../src/run/result.js';
-import { runInSimulation } from '../../../src/run/simulate.js';
+import { runInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 
 const CLUSTER_WORKLOAD = 'workload: {clients: 2, operations: 4, amount: [1, 9]}';

@@ -12,9 +12,9 @@ import type { ClientContext, ClientProgram, OperationCoroutine } from '../../../
 import { createScenarioDriver } from '../../../src/run/drivers/scenario-driver.js';
 import { createRunHeader } from '../../../src/run/header.js';
 import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
-import { builtInProgram } from '../../../src/run/process-programs.js';
 import { sinkRecorderFactory } from '../../../src/run/recording.js';
 import { createRunner } from '../../../src/run/runner/runner.js';
+import { builtInProgram } from '../../../src/run/user-programs.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 
 /**

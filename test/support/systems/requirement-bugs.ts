@@ -10,7 +10,7 @@ import { openConformanceScenarios } from '../../../src/conform/select-scenarios.
 import type { Body } from '../../../src/hosts/node-api/message.js';
 import { scenarioNameOf } from '../../../src/report/report.js';
 import { assessRequirements } from '../../../src/report/requirements.js';
-import { checkInSimulation } from '../../../src/run/simulate.js';
+import { checkInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { withMutant, withNodeCommand } from '../../../src/scenario/overrides.js';
 import type { Scenario } from '../../../src/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';

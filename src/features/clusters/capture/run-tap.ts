@@ -8,19 +8,18 @@ import { isWirePattern, listFaultPatterns, type MessagePattern } from '../../../
 import type { Scenario } from '../../../scenario/scenario.js';
 import { withErrorPath } from '../../../support/error-path.js';
 import { trialsOf } from '../../services/definition/trials.js';
-import { hasSimulatedNetwork } from '../../simulators/native/native-nodes.js';
 import { membersOf } from '../members/section.js';
 import { serializeTraffic, TRAFFIC_FILE } from '../traffic/traffic-file.js';
 import { createTrafficCapture, type TrafficCapture } from './traffic-capture.js';
 
 /** Returns undefined if there is nothing to capture. */
 export function startTrafficCapture(scenario: Scenario): TrafficCapture | undefined {
-  return hasSimulatedNetwork(scenario) ? createTrafficCapture() : undefined;
+  return membersOf(scenario) ? createTrafficCapture() : undefined;
 }
 
 /** Whether the members' connections must be decoded during the run. A live run may get any step later. */
 export function needsDecodedTraffic(scenario: Scenario): boolean {
-  if (!hasSimulatedNetwork(scenario)) return false;
+  if (membersOf(scenario) === undefined) return false;
   if (scenario.definition?.spec.delivery?.subjects !== undefined || tracksBackgroundWork(scenario)) return true;
   if (mayLoseRequests(scenario)) return true;
   return (scenario.live ?? trialsOf(scenario)) !== undefined || listWirePatterns(scenario).length > 0;

@@ -1,5 +1,6 @@
 import type { AppContext } from '../../../app/context.js';
 import { EXIT } from '../../../app/exit-code.js';
+import { createProgramPreparer } from '../../../app/run/launcher-fallback.js';
 import { UsageError, unknownValueError } from '../../../app/usage-error.js';
 import { isFromOtherRelease } from '../../../history/revision.js';
 import { traitsOf } from '../../../history/traits.js';
@@ -10,12 +11,12 @@ import { withActivity } from '../../../support/activity.js';
 import { joinWithAnd } from '../../../support/format-text.js';
 import { compareEvents } from '../../search/replay/replay.js';
 import type { RecordedRun } from '../../search/replay/replay-with-programs.js';
-import { createProgramPreparer } from '../../simulators/simulated-programs.js';
 import type { Inspection } from '../adapter/api/inspection.js';
 import { TemplateError } from '../adapter/api/member-template.js';
 import { planMembers } from '../members/cluster-layout.js';
 import { membersOf } from '../members/section.js';
 import { INSPECTION_TIMEOUT } from '../simulated/inspection.js';
+import { prepareSimulatedMembers } from '../testbed/members-setup.js';
 import { type InspectedRun, inspectInSimulation, type RunMoment } from './inspect.js';
 
 export interface InspectionFlags {
@@ -53,6 +54,7 @@ export function inspectRun(
   if (recorded !== undefined && 'event' in moment && moment.event >= recorded.history.length)
     throw new UsageError(`--at ${at}: the last event of the history is #${recorded.history.length - 1}.`);
 
+  prepareSimulatedMembers([scenario], onNotice);
   const prepared = createProgramPreparer(onNotice)(scenario, { kind: 'sim' });
   const run = withActivity('replaying', `up to ${at}`, () => {
     try {

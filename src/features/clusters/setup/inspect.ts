@@ -1,9 +1,12 @@
 import { memorySink } from '../../../history/io/recorder/sinks.js';
 import type { Recorder } from '../../../history/recorder.js';
+import { tryLaunchersForRun } from '../../../run/launcher.js';
 import { sinkRecorderFactory } from '../../../run/recording.js';
-import { startSimulation, withAdapterFallback } from '../../../run/simulate.js';
+import { startSimulation } from '../../../run/simulate.js';
+import type { TestbedSimulator } from '../../../run/testbed.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import type { Inspection, InspectionRequest } from '../adapter/api/inspection.js';
+import type { ClusterSimulator } from '../simulated/cluster-simulator.js';
 
 /** Just after an event of the history, or a time in ns. */
 export type RunMoment = { event: number } | { time: number };
@@ -21,7 +24,7 @@ export interface InspectedRun {
 
 /** Simulates a scenario with members up to a moment, and then runs a command. Throws NotSimulableError or TemplateError. */
 export function inspectInSimulation(scenario: Scenario, moment: RunMoment, request: InspectionRequest): InspectedRun {
-  return withAdapterFallback(scenario, (chosen) => {
+  return tryLaunchersForRun(scenario, (chosen) => {
     const sink = memorySink();
     let recorder: Recorder;
     const { runner, advance, simulator } = startSimulation(
@@ -35,7 +38,7 @@ export function inspectInSimulation(scenario: Scenario, moment: RunMoment, reque
     const reached = { bytes: sink.bytes(), events: recorder!.count, time: simulator.now() };
     if (hasEnded) return { ...reached, broken: runner.broken() };
     try {
-      return { ...reached, inspection: simulator.inspect!(request) };
+      return { ...reached, inspection: (simulator as TestbedSimulator & ClusterSimulator).inspect(request) };
     } finally {
       simulator.close();
     }

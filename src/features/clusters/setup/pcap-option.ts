@@ -2,7 +2,7 @@ import { ensureOutputFile } from '../../../app/reports/output-kinds.js';
 import type { HostChoice } from '../../../app/run/host-choice.js';
 import { UsageError } from '../../../app/usage-error.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { hasSimulatedNetwork } from '../../simulators/native/native-nodes.js';
+import { membersOf } from '../members/section.js';
 
 /** Throws UsageError unless the runs are one simulation with sockets, and the file can be written. */
 export function ensurePcapPossible(
@@ -19,7 +19,7 @@ export function ensurePcapPossible(
     throw new UsageError(
       (nameOf) => `${nameOf('--pcap')} captures the simulator's network, so it requires ${nameOf('--sim')}.`,
     );
-  if (!hasSimulatedNetwork(scenario)) throw noSocketsError(scenario.system);
+  if (membersOf(scenario) === undefined) throw noSocketsError(scenario.system);
   ensureOutputFile('--pcap', file, 'pcap');
 }
 

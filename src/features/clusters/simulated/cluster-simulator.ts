@@ -3,14 +3,17 @@ import { ADAPTER_NAME } from '../../../history/event.js';
 import type { AdapterSimulator } from '../../../history/header.js';
 import type { HostListener } from '../../../hosts/host.js';
 import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
-import { createSimulator, type Simulator, type SimulatorOptions } from '../../../hosts/sim/simulator.js';
 import { bindToCurrentCore } from '../../../support/shared-core.js';
+import type { MachineOptions, MachineSimulator } from '../../simulators/machine-simulator.js';
+import { createMachineSimulator } from '../../simulators/machine-simulator.js';
+import type { NativeServer } from '../../simulators/native/program.js';
 import { NATIVE_DATA_FOLDER } from '../../simulators/native/settings.js';
 import type { NetworkLayout, PortForward } from '../../simulators/network/layout.js';
 import { joinTaps, type TappedPacket } from '../../simulators/network/tap.js';
 import type { AdapterSettings } from '../adapter/adapter-main.js';
 import { parseConsoleCall } from '../adapter/api/console-protocol.js';
 import { listFailoverGroups } from '../adapter/api/failover.js';
+import type { Inspection, InspectionRequest } from '../adapter/api/inspection.js';
 import { assignMemberPorts, requestMemberPorts } from '../adapter/api/member-ports.js';
 import { type Cluster, MEMBER_EVENT_VARIABLES, type MembersPlan, mapMemberGroups } from '../adapter/api/members.js';
 import { assembleCluster, listGroupHosts, listTerminalMembers, planMembers } from '../members/cluster-layout.js';
@@ -35,6 +38,12 @@ export interface SimulatedClusterOptions extends Omit<AdapterSettings, 'adapter'
   plan: MembersPlan;
   config: Cluster['config'];
   adapterSimulator: AdapterSimulator;
+  machine: Pick<NativeServer, 'timerSlack' | 'snapshots'>;
+}
+
+export interface ClusterSimulator extends MachineSimulator {
+  /** Runs a command beside the members. It ends the run. */
+  inspect(request: InspectionRequest): Inspection;
 }
 
 /** Nothing can reach a simulated member, and with one password all seeds share the result of `install`. */
@@ -49,10 +58,10 @@ function withSimulatedPasswords(plan: MembersPlan): MembersPlan {
 
 /** Simulates a system with `members`. Each member is a machine under the native link, and the adapter has one more. */
 export function createClusterSimulator(
-  { plan, config, adapterSimulator, ...settings }: SimulatedClusterOptions,
-  options: SimulatorOptions,
+  { plan, config, adapterSimulator, machine, ...settings }: SimulatedClusterOptions,
+  options: MachineOptions,
   listener: HostListener,
-): Simulator {
+): ClusterSimulator {
   if (plan.nodes.includes(ADAPTER_NAME) || ADAPTER_NAME in options.programs)
     throw new NotSimulableError(
       `the simulator uses the name "${ADAPTER_NAME}" for the adapter's machine. Rename the member or client in the scenario.`,
@@ -65,7 +74,8 @@ export function createClusterSimulator(
   /** The members start no earlier, because their clocks would go back. */
   let migratedAt = 0;
   /** For what the scenario and the harness do, which an inspection ends. */
-  const schedule: Simulator['schedule'] = (time, action) => simulator.schedule(time, () => isInspected || action());
+  const schedule: MachineSimulator['schedule'] = (time, action) =>
+    simulator.schedule(time, () => isInspected || action());
   function onEvent(line: MemberLine): void {
     if (events.push(line) === 1) soon(() => memberListener.wroteEvents?.());
   }
@@ -86,7 +96,7 @@ export function createClusterSimulator(
   const all = setups.map((setup) =>
     createSimulatedMember(setup, {
       simulator: () => simulator,
-      machine: { ...options.memberMachine, sharesStartup: true, canStall },
+      machine: { ...machine, sharesStartup: true, canStall },
       terminals,
       onEvent,
       onLoss: (loss) => memberListener.wentDown(loss),
@@ -124,7 +134,7 @@ export function createClusterSimulator(
     else if (kind === 'fin' || kind === 'reset') memberListener.connectionClosed?.(connection!);
   }
   const tap = joinTaps(options.tap, options.decodesTraffic ? followConnections : undefined);
-  const simulator: Simulator = createSimulator(
+  const simulator: MachineSimulator = createMachineSimulator(
     { ...options, programs: { ...options.programs, ...programs }, layout, tap, powerLoss: false, keepsCache: true },
     {
       ...listener,
@@ -246,7 +256,7 @@ export function createClusterSimulator(
 function placeMembers(
   plan: MembersPlan,
   config: Cluster['config'],
-  { epoch }: SimulatorOptions,
+  { epoch }: MachineOptions,
 ): { cluster: Cluster; setups: MemberSetup[]; layout: NetworkLayout } {
   const sharesLocalhost = plan.members.network === 'shared';
   const planned = planMembers(plan);

@@ -1,7 +1,7 @@
 import { summarizeExit } from '../../../../checkers/more/protocol/exit-summary.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { ExitStatus } from '../../../hosts/host.js';
-import type { Simulator } from '../../../hosts/sim/simulator.js';
+import type { MachineSimulator } from '../../simulators/machine-simulator.js';
 import type { FailoverHost } from '../members/member-host.js';
 import { formatMemberExit } from './install.js';
 import { createCommandProgram, type MemberSetup } from './programs.js';
@@ -12,7 +12,10 @@ export interface FailoverMachines extends FailoverHost {
   exited(machine: string, status: ExitStatus): void;
 }
 
-export function createFailoverMachines(setups: readonly MemberSetup[], simulator: () => Simulator): FailoverMachines {
+export function createFailoverMachines(
+  setups: readonly MemberSetup[],
+  simulator: () => MachineSimulator,
+): FailoverMachines {
   const onExit = new Map<string, (error?: string) => void>();
   const setupOf = (member: string) => setups.find(({ scope }) => scope.member.name === member)!;
   let starts = 0;

@@ -1,7 +1,7 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
 import { FAULT_KINDS, type FaultKind, type FaultKindOn } from '../../../history/fault-kinds.js';
-import type { Simulator } from '../../../hosts/sim/simulator.js';
 import { sum } from '../../../support/numbers.js';
+import type { MachineSimulator } from '../../simulators/machine-simulator.js';
 import type { MemberFault } from '../adapter/api/members.js';
 import type { ReplyLosses } from '../members/lost-replies.js';
 import type { SimulatedMember } from './member.js';
@@ -9,7 +9,7 @@ import type { SimulatedMember } from './member.js';
 /** Performs the faults that act on simulated machines, and counts the hits of every fault on simulated members. */
 
 export interface EffectContext {
-  simulator: Simulator;
+  simulator: MachineSimulator;
   /** The names of all members. */
   members: readonly string[];
   replyLosses: ReplyLosses;

@@ -1,7 +1,7 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { ExitStatus } from '../../../hosts/host.js';
-import type { Simulator } from '../../../hosts/sim/simulator.js';
 import { splitStamp } from '../../../hosts/sim/stamped-log.js';
+import type { MachineSimulator } from '../../simulators/machine-simulator.js';
 import type { Inspection, InspectionRequest } from '../adapter/api/inspection.js';
 import { fillDisk, freezeDisk, readDisk } from './disk-copy.js';
 import { createExitListener } from './install.js';
@@ -22,7 +22,7 @@ const MAX_OUTPUT_BYTES = 64 * 2 ** 20;
 
 /** The run cannot continue afterwards. Throws TemplateError or NotSimulableError. */
 export function inspectCluster(
-  simulator: Simulator,
+  simulator: MachineSimulator,
   members: readonly SimulatedMember[],
   setups: readonly MemberSetup[],
   { command, on }: InspectionRequest,

@@ -5,10 +5,10 @@ import type { ExitStatus, HostListener } from '../../../hosts/host.js';
 import { EPOCH_SECONDS } from '../../../hosts/sim/clock.js';
 import type { SimulatedDisk } from '../../../hosts/sim/disk.js';
 import type { FileData, FrozenContents } from '../../../hosts/sim/disk-contents.js';
-import { createSimulator } from '../../../hosts/sim/simulator.js';
 import { withActivity } from '../../../support/activity.js';
 import { getOrCreate } from '../../../support/collections.js';
 import { createCommandMemo, openCacheEntry, withCacheLock } from '../../../support/command-cache.js';
+import { createMachineSimulator } from '../../simulators/machine-simulator.js';
 import { copyInstallLeftovers, type Leftovers, leftoversOf } from '../../simulators/native/leftovers.js';
 import { expandMemberTemplate } from '../adapter/api/member-template.js';
 import type { MemberGroupSection } from '../adapter/api/members.js';
@@ -132,7 +132,7 @@ function simulateInstall(setup: MemberSetup, timeout: number, observer: LookupOb
   const { name, host } = setup.scope.member;
   let status: ExitStatus | undefined;
   const program = createCommandProgram(setup.group.install!, setup, observer);
-  const simulator = createSimulator(
+  const simulator = createMachineSimulator(
     { epoch: setup.epoch, seed: 0, inbox: 0, programs: { [name]: program }, layout: { addresses: { [name]: host } } },
     createExitListener(name, (exit) => (status = exit)),
   );

@@ -4,9 +4,10 @@ import { KILL_MARKER, type MemberDiskError, type MemberLoss } from '../../../his
 import { isCrashExit } from '../../../history/recorded-why.js';
 import type { ExitStatus } from '../../../hosts/host.js';
 import type { Timer } from '../../../hosts/node-api/program.js';
-import type { NodeOutput, Simulator } from '../../../hosts/sim/simulator.js';
+import type { NodeOutput } from '../../../hosts/sim/simulator.js';
 import { createStampedLog, splitStamp } from '../../../hosts/sim/stamped-log.js';
 import type { LinkCommand } from '../../simulators/lockstep/environment.js';
+import type { MachineSimulator } from '../../simulators/machine-simulator.js';
 import type { NativeServer } from '../../simulators/native/program.js';
 import { MEMBER_EVENT_VARIABLES, type StopRequest } from '../adapter/api/members.js';
 import { upgradeScope } from '../adapter/api/upgrade.js';
@@ -53,7 +54,7 @@ export interface SimulatedMember
 
 export interface SimulatedMemberPorts {
   /** The simulator is created later, because it needs the programs. */
-  simulator(): Simulator;
+  simulator(): MachineSimulator;
   machine: Pick<NativeServer, 'canStall' | 'timerSlack' | 'sharesStartup' | 'snapshots' | 'onLookup'>;
   terminals: MemberTerminals;
   onEvent(line: MemberLine): void;

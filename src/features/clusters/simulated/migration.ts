@@ -1,9 +1,10 @@
 import type { FileData, FrozenContents } from '../../../hosts/sim/disk-contents.js';
-import { createSimulator, type Simulator } from '../../../hosts/sim/simulator.js';
 import { splitStamp } from '../../../hosts/sim/stamped-log.js';
 import { withActivity } from '../../../support/activity.js';
 import { getOrCreate } from '../../../support/collections.js';
 import { createCommandMemo } from '../../../support/command-cache.js';
+import type { MachineSimulator } from '../../simulators/machine-simulator.js';
+import { createMachineSimulator } from '../../simulators/machine-simulator.js';
 import { leftoversOf } from '../../simulators/native/leftovers.js';
 import type { NetworkLayout } from '../../simulators/network/layout.js';
 import type { MembersSection } from '../adapter/api/members.js';
@@ -98,7 +99,7 @@ function simulateMigration(
   const machineOfJobs = (member: string) => (servers.includes(member) ? `${member}.migrate` : member);
   let problem: string | undefined;
   let finishedJobs = 0;
-  const simulator: Simulator = createSimulator(
+  const simulator: MachineSimulator = createMachineSimulator(
     { epoch, seed: SEED, inbox: 0, programs: {}, layout: { ...layout }, powerLoss: false, keepsCache: true },
     {
       ...createExitListener('', ignore),
@@ -179,7 +180,7 @@ function simulateMigration(
   };
 }
 
-function readOutputOf({ output }: Simulator, machine: string): string {
+function readOutputOf({ output }: MachineSimulator, machine: string): string {
   const lines = output.flatMap(({ node, text }) => (node === machine && text ? text.trimEnd().split('\n') : []));
   return lines.map((line) => `${splitStamp(line).text}\n`).join('');
 }

@@ -1,15 +1,13 @@
 import type { CapturedTraffic } from '../../../history/exchange.js';
 import type { Testbed } from '../../../run/testbed.js';
-import type { SnapshotUse } from '../../simulators/native/snapshots.js';
 import type { NetworkTap } from '../../simulators/network/tap.js';
+import { membersSetup } from './members-setup.js';
 import { describeMemberSimulation, simulateMembers } from './simulate-members.js';
 
 declare module '../../../run/result.js' {
   interface TestbedOptions {
     /** Asks a simulation for its `traffic`, which a search has no time for. */
     capturesTraffic?: boolean | undefined;
-    /** Lets simulated members be restored from snapshots. See snapshot-runs.ts. */
-    snapshots?: SnapshotUse | undefined;
     /** Watches the members' traffic. Real members therefore get proxies. */
     tap?: NetworkTap | undefined;
   }
@@ -23,6 +21,7 @@ declare module '../../../run/result.js' {
 /** Unmodified servers, which Touchstone starts as `members` or finds `outside`. The run's nodes are their adapters. */
 export const membersTestbed: Testbed = {
   name: 'members',
+  setup: membersSetup,
   describeSimulation: describeMemberSimulation,
   simulate: simulateMembers,
 };

@@ -7,6 +7,7 @@ import {
   parseRunRequest,
   runRequirementsOf,
 } from '../../../app/options/run-request.js';
+import { excerptDifference } from '../../../app/run/early-stop-text.js';
 import { createScenarioOverride } from '../../../app/run/scenario-overrides.js';
 import { resolveSystemFlag } from '../../../app/system-argument.js';
 import { UsageError } from '../../../app/usage-error.js';
@@ -36,7 +37,6 @@ import {
   replayWithPrograms,
   runsSystemCommand,
 } from '../replay/replay-with-programs.js';
-import { excerptDifference } from '../session/early-stop.js';
 
 type ReplayFlags = ReportFlags & OptionFlags & InspectionFlags;
 

@@ -1,7 +1,8 @@
 import { availableParallelism } from 'node:os';
-import { digestRun } from '../../../run/determinism.js';
+import { digestRun } from '../../../run/divergence.js';
+import { hasHostablePrograms } from '../../../run/launcher.js';
 import { fromPortableScenario, toPortableScenario } from '../../../run/open-system.js';
-import { hasHostablePrograms, hasUserPrograms, userCommandsOf } from '../../../run/user-programs.js';
+import { hasUserPrograms, userCommandsOf } from '../../../run/user-programs.js';
 import { discardSpareWorker, runWorkerPool } from '../../../run/worker-pool.js';
 import { nodeArgvOf } from '../../simulators/lockstep/hosted/node-script.js';
 import { discardPooledProcesses } from '../../simulators/lockstep/pool.js';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Transport } from '../../../hosts/node-api/transport.js';
-import { digestRun } from '../../../run/determinism.js';
+import { digestRun } from '../../../run/divergence.js';
 import { SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
 import { toPortableScenario } from '../../../run/open-system.js';
 import { discardSpareWorker, runWorkerPool } from '../../../run/worker-pool.js';

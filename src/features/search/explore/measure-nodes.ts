@@ -1,6 +1,6 @@
-import { digestRun } from '../../../run/determinism.js';
+import { digestRun } from '../../../run/divergence.js';
+import { hasHostablePrograms } from '../../../run/launcher.js';
 import { fromPortableScenario, toPortableScenario } from '../../../run/open-system.js';
-import { hasHostablePrograms } from '../../../run/user-programs.js';
 import { runWorkerPool } from '../../../run/worker-pool.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import type { FaultChoice } from '../generate/fault-model.js';

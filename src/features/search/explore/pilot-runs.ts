@@ -4,12 +4,13 @@ import {
   type Recording,
   type RecordingOptions,
   recordInSimulation,
-  recordInterruptibly,
-} from '../../../run/simulate.js';
+} from '../../../run/simulate-in-memory.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { beginActivity, withActivity } from '../../../support/activity.js';
-import { allowSnapshots } from '../../clusters/simulated/snapshot-runs.js';
 import { withHostedNodes } from '../../simulators/lockstep/hosted/hosting.js';
+import { allowSnapshots } from '../../simulators/native/snapshot-runs.js';
+import type { InterruptibleOptions } from '../../simulators/record-interruptibly.js';
+import { recordInterruptibly } from '../../simulators/record-interruptibly.js';
 import { listedStallsOf } from '../../simulators/stalls/section.js';
 import { deriveScenario } from '../generate/setups.js';
 
@@ -40,7 +41,10 @@ export interface PilotViolation {
 
 export const PILOT_LABEL = 'pilot runs';
 
-export function createPilotRuns(signal?: AbortSignal, onInterrupted?: RecordingOptions['onInterrupted']): PilotRuns {
+export function createPilotRuns(
+  signal?: AbortSignal,
+  onInterrupted?: InterruptibleOptions['onInterrupted'],
+): PilotRuns {
   const runs = new Map<string, { scenario: Scenario; isPartial: boolean; observation: PilotObservation }>();
   const keyOf = (scenario: Scenario, maxSteps?: number) =>
     JSON.stringify([scenario.source, scenario.seed, listedStallsOf(scenario), maxSteps]);

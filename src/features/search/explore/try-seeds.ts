@@ -1,20 +1,23 @@
 import { ruleOfFinding } from '../../../../checkers/core/finding-id.js';
 import type { CheckOverrides } from '../../../run/check-run.js';
-import { countEventsToRepeat, type Divergence, repeatIfDue, repeatThoroughly } from '../../../run/determinism.js';
+import { repeatIfDue, repeatThoroughly } from '../../../run/determinism.js';
+import type { Divergence } from '../../../run/divergence.js';
 import type { EarlyStop } from '../../../run/early-stop.js';
 import { findEarlyStop } from '../../../run/early-stop.js';
+import { traceDivergence } from '../../../run/launcher.js';
 import type { RunResult } from '../../../run/result.js';
 import type { RecordedSimulation } from '../../../run/run-options.js';
-import { type CheckedRecording, checkInSimulation, runInSimulation } from '../../../run/simulate.js';
+import { type CheckedRecording, checkInSimulation, runInSimulation } from '../../../run/simulate-in-memory.js';
 import { hasUserPrograms } from '../../../run/user-programs.js';
 import type { Scenario, ScenarioExpectation } from '../../../scenario/scenario.js';
+import { isHostingEnabled, withHostedNodes } from '../../simulators/lockstep/hosted/hosting.js';
 import {
+  countEventsToRepeat,
   hasWrongDate,
   isRestored,
   reviewSnapshots,
   simulateFromSnapshots,
-} from '../../clusters/simulated/snapshot-runs.js';
-import { withHostedNodes } from '../../simulators/lockstep/hosted/hosting.js';
+} from '../../simulators/native/snapshot-runs.js';
 import type { SnapshotUse } from '../../simulators/native/snapshots.js';
 import { setAsideKnown } from '../kept/known-findings.js';
 import { hashBehaviours, type SeenBehaviours } from './behaviours.js';
@@ -29,7 +32,6 @@ import {
   type SeedTally,
   tallyRun,
 } from './tally.js';
-import { traceDivergence } from './traced-runs.js';
 
 /** Why a search ended before its last seed: one of the above, or the first failure if it was to fail fast. */
 export type SearchStop = EarlyStop | { seed: number; reason: 'failure' };
@@ -131,7 +133,11 @@ export function trySeeds(
     const occurrences = countOccurrences(result);
     const onRepeated = (again: RecordedSimulation) => void (repeated = again);
     const capturesTraffic = policy.keepsRuns && Number.isFinite(occurrences);
-    const divergence = repeatIfDue(seeded, result.serialize, seeded.seed, occurrences, { onRepeated, capturesTraffic });
+    const divergence = repeatIfDue(seeded, result.serialize, seeded.seed, occurrences, {
+      onRepeated,
+      capturesTraffic,
+      isHosted: isHostingEnabled(),
+    });
     if (!isRestored(use)) return { result, record, divergence };
     if (repeated !== undefined) reviewSnapshots(use, divergence === undefined);
     return divergence === undefined ? { result, record } : runSeed(seeded, false);

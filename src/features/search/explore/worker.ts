@@ -1,15 +1,15 @@
 import { gzipSync } from 'node:zlib';
 import type { CheckOverrides } from '../../../run/check-run.js';
-import { digestRun } from '../../../run/determinism.js';
+import { digestRun } from '../../../run/divergence.js';
 import { fromPortableScenario, type PortableScenario, toPortableScenario } from '../../../run/open-system.js';
 import type { RecordedSimulation } from '../../../run/run-options.js';
 import { type InterruptedRun, RunInterruptedError } from '../../../run/simulation-watch.js';
 import { sendInterimResult, serveTasks } from '../../../run/worker-pool.js';
+import { performHosted } from '../../simulators/lockstep/hosted/hosted-work.js';
 import { enableHosting, HostingError } from '../../simulators/lockstep/hosted/hosting.js';
 import type { FaultChoice } from '../generate/fault-model.js';
 import { measureProfile, observeCalmRun } from '../generate/pilot.js';
 import type { SystemProfile } from '../generate/profile.js';
-import { performHosted } from './hosted-work.js';
 import { createPilotRuns } from './pilot-runs.js';
 import { type ScenarioSource, scenarioOfSeed } from './scenario-source.js';
 import type { SeedTally } from './tally.js';

@@ -2,7 +2,7 @@ import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
 import { SYSTEMS } from '../../../banks/registry.js';
 import type { System } from '../../../banks/system/system.js';
 import { SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
-import { checkInSimulation } from '../../../run/simulate.js';
+import { checkInSimulation } from '../../../run/simulate-in-memory.js';
 import { conditionsOf } from '../../../scenario/conditions.js';
 import { parseScenario } from '../../../scenario/parse.js';
 import { formatScenarioYaml } from '../../../scenario/yaml/writer.js';

@@ -7,8 +7,8 @@
  * intervals. The strings that name a sequence of draws must stay, because each seed's scenario depends on them.
  */
 
-import { hasStallableNodes } from '../../../run/user-programs.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import { hasStallableNodes } from '../../simulators/stalls/plan.js';
 import { generateBacklog } from './backlog.js';
 import { createDraws } from './draws.js';
 import {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
 import { SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
 import { openSystemFile } from '../../../run/open-system.js';
-import { checkInSimulation } from '../../../run/simulate.js';
+import { checkInSimulation } from '../../../run/simulate-in-memory.js';
 import { parseScenario } from '../../../scenario/parse.js';
 import { measureProfile } from './pilot.js';
 import { generateScenario } from './plans.js';

@@ -1,5 +1,5 @@
 import { SYSTEMS } from '../../../banks/registry.js';
-import { runInSimulation } from '../../../run/simulate.js';
+import { runInSimulation } from '../../../run/simulate-in-memory.js';
 import { extractOperations } from '../shrink/freeze.js';
 import { createPilotScenario, deriveScenario } from './setups.js';
 import { arrangeInWaves } from './waves.js';

@@ -1,11 +1,11 @@
 import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
 import { readStallEvents, type StallEvent } from '../../../history/stall-events.js';
 import { EVERY_PLACE, type ListedStall } from '../../../hosts/node-api/stalls.js';
-import { checkInterruptibly } from '../../../run/simulate.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { planStalls } from '../../simulators/stalls/plan.js';
 import { listedStallsOf, withListedStalls } from '../../simulators/stalls/section.js';
+import { checkInterruptibly } from '../explore/check-interruptibly.js';
 import { isOwnLine, toScenarioStall } from '../shrink/stalls.js';
 import { type KeptSchedule, separateOperations } from './nearby-schedule.js';
 import { openNearbySchedule } from './try-nearby.js';

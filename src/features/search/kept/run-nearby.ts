@@ -13,10 +13,9 @@ import { decide, isBlocking, type Obligation, obligate } from '../../../../check
 import type { RunResult } from '../../../run/result.js';
 import { runScenario } from '../../../run/run.js';
 import type { ScenarioRunOptions } from '../../../run/run-options.js';
-import { hasStallableNodes } from '../../../run/user-programs.js';
 import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { pluralize } from '../../../support/pluralize.js';
-import { listUnreachedStalls } from '../../simulators/stalls/plan.js';
+import { hasStallableNodes, listUnreachedStalls } from '../../simulators/stalls/plan.js';
 import { listedStallsOf } from '../../simulators/stalls/section.js';
 import { isDeath } from '../explore/tally.js';
 import { listPassedPlaces, planStallSchedules } from './moved-stalls.js';

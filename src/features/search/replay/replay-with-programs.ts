@@ -10,6 +10,7 @@ import { parseSettings } from '../../../app/options/deployment-settings.js';
 import type { RunRequest } from '../../../app/options/run-request.js';
 import { formatOptions } from '../../../app/options/run-request.js';
 import { withObligations } from '../../../app/reports/decide-again.js';
+import { describeEarlyStop, formatDivergence } from '../../../app/run/early-stop-text.js';
 import { hostChoiceFlags } from '../../../app/run/host-choice.js';
 import { planRuns } from '../../../app/run/plan-runs.js';
 import { runAndReport } from '../../../app/run/run-one.js';
@@ -32,7 +33,6 @@ import { joinWithAnd } from '../../../support/format-text.js';
 import { whyConfigUntrusted } from '../../clusters/supervision/foreign-config.js';
 import { programOf } from '../../courses/program/section.js';
 import { trialsOf } from '../../services/definition/trials.js';
-import { describeEarlyStop, formatDivergence } from '../session/early-stop.js';
 import { compareEvents, type ReplayResult } from './replay.js';
 
 /** A history to replay. */

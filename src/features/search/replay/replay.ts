@@ -4,8 +4,8 @@ import type { History } from '../../../history/history.js';
 import { memorySink } from '../../../history/io/recorder/sinks.js';
 import type { NodeProgram } from '../../../hosts/node-api/program.js';
 import { parseRecordedScenario } from '../../../run/open-scenario.js';
-import { builtInProgram } from '../../../run/process-programs.js';
 import { simulate } from '../../../run/simulate.js';
+import { builtInProgram } from '../../../run/user-programs.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { type ReplayDifference, replayNodes } from './replay-nodes.js';
 

@@ -1,12 +1,12 @@
 import type { Obligation } from '../../../../checkers/core/obligations/obligation.js';
 import { EXIT, EXIT_BY_SEARCH_OUTCOME } from '../../../app/exit-code.js';
+import { describeEarlyStop } from '../../../app/run/early-stop-text.js';
 import { locateObligations } from '../../../scenario/source-lines.js';
 import { INTERRUPTED_REASON } from '../explore/collector.js';
 import type { Exploration } from '../explore/exploration.js';
 import type { ScenarioSource } from '../explore/scenario-source.js';
 import { type ExplorationOutcome, evaluateExploration, SEEDS_RUN } from '../explore/search-obligations.js';
 import type { ExplorationShard } from '../explore/seed-range.js';
-import { describeEarlyStop } from './early-stop.js';
 
 const MAX_NAMED_REASONS = 5;
 

@@ -6,6 +6,7 @@ import { asPathArgument, formatCommandLine } from '../../../app/options/command-
 import { SETUP_OPTIONS, WHOLE_PROGRAM_OPTIONS } from '../../../app/options/option-table.js';
 import type { OptionFlags } from '../../../app/options/run-request.js';
 import { formatOptions } from '../../../app/options/run-request.js';
+import { describeEarlyStop, formatDivergence } from '../../../app/run/early-stop-text.js';
 import { describeHostChoice, type HostChoice, hostChoiceFlags } from '../../../app/run/host-choice.js';
 import { traitsOf } from '../../../history/traits.js';
 import { escapeTerminal, stringifySafely } from '../../../report/escape.js';
@@ -25,7 +26,6 @@ import type { ExplorationOutcome } from '../explore/search-obligations.js';
 import { type ExplorationShard, formatSeedRange, type SeedRange } from '../explore/seed-range.js';
 import { listViolatedRules, mergedRunsOf, type SeedFinding, type SeedTally } from '../explore/tally.js';
 import type { ShrunkFile } from '../shrink/scenario-file.js';
-import { describeEarlyStop, formatDivergence } from './early-stop.js';
 import type { FailureNeed } from './exploration-progress.js';
 import { formatOmittedFaults, omittedFaultsOf } from './fault-choice.js';
 import { countKnownRuns, formatKnownFailures, type KeptReview } from './known-failures.js';

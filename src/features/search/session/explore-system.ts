@@ -2,6 +2,7 @@ import { type AppContext, createSilentContext, withSignal } from '../../../app/c
 import { EXIT } from '../../../app/exit-code.js';
 import { applyDeploymentFlags, flagProblemError } from '../../../app/options/deployment-settings.js';
 import type { RunRequest } from '../../../app/options/run-request.js';
+import { withNativeFallback } from '../../../app/run/launcher-fallback.js';
 import { applyMutantOption } from '../../../app/run/scenario-overrides.js';
 import { saveScenarioDocument } from '../../../app/scenario-files.js';
 import { resolveSystemArgument } from '../../../app/system-argument.js';
@@ -13,7 +14,6 @@ import { searchHostOf } from '../../../run/host-traits.js';
 import { discardSpareWorker } from '../../../run/worker-pool.js';
 import { ScenarioError } from '../../../scenario/scenario-error.js';
 import { hasNativeNodes } from '../../simulators/native/native-nodes.js';
-import { withNativeFallback } from '../../simulators/native-fallback.js';
 import { createExplorationCollector } from '../explore/collector.js';
 import type { ScenarioSource } from '../explore/scenario-source.js';
 import { measureProfile } from '../generate/pilot.js';

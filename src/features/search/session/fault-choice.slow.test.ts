@@ -2,7 +2,7 @@ import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
 import { SYSTEMS } from '../../../banks/registry.js';
 import { FAULT_KINDS, findFaultKind, listGeneratedKinds } from '../../../history/fault-kinds.js';
 import { openScenario } from '../../../run/open-scenario.js';
-import { checkInSimulation } from '../../../run/simulate.js';
+import { checkInSimulation } from '../../../run/simulate-in-memory.js';
 import { conditionsOf, faultModelOf } from '../../../scenario/conditions.js';
 import { measureProfile } from '../generate/pilot.js';
 import { generateScenario } from '../generate/plans.js';

@@ -4,10 +4,10 @@ import { checkOverridesOf, type RunRequest } from '../../../app/options/run-requ
 import type { History } from '../../../history/history.js';
 import { searchHostOf } from '../../../run/host-traits.js';
 import type { RunResult } from '../../../run/result.js';
-import { checkInterruptibly } from '../../../run/simulate.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { pluralize } from '../../../support/pluralize.js';
+import { checkInterruptibly } from '../explore/check-interruptibly.js';
 import { scenarioOfSeed } from '../explore/scenario-source.js';
 import { withoutHungSeed } from '../explore/try-seeds.js';
 import { writeKeptFailure } from '../kept/kept-file.js';

@@ -3,10 +3,12 @@ import type { Violation } from '../../../../checkers/core/verdict.js';
 import type { History } from '../../../history/history.js';
 import { parseHistory } from '../../../history/io/read.js';
 import { hasRules } from '../../../run/open-system.js';
-import { hasUserPrograms, withReferencePrograms } from '../../../run/user-programs.js';
+import { hasUserPrograms } from '../../../run/user-programs.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import { isPeer } from '../../../scenario/scenario.js';
 import { ScenarioError } from '../../../scenario/scenario-error.js';
 import { mapLazily } from '../../../support/collections.js';
+import { programOf } from '../../courses/program/section.js';
 import type { VariantResult } from '../variants/variant.js';
 import type { VariantRequest, VariantRunner } from '../variants/variant-runner.js';
 import { type CandidateBase, candidateToDocument, candidateToScenario, type ShrinkCandidate } from './candidate.js';
@@ -232,4 +234,18 @@ function toFailingRun({ violation, history }: NonNullable<VariantResult['evidenc
 /** Returns the cost of a run, in events. */
 function costOfRun({ faults }: ShrinkCandidate, { events, restarts }: VariantResult, isUserProgram: boolean): number {
   return RUN_OVERHEAD + (isUserProgram ? restarts * RESTART_COST : 0) + events * (1 + faults.length / 100);
+}
+
+/**
+ * Replaces every mutant and every user's program with the reference implementation. Returns undefined if there is
+ * nothing to replace, or no reference implementation.
+ */
+export function withReferencePrograms(scenario: Scenario): Scenario | undefined {
+  if (scenario.definition.program === undefined || programOf(scenario) !== undefined) return undefined;
+  const { client, ...rest } = scenario;
+  if (client === undefined && scenario.nodes.every(({ run }) => 'reference' in run)) return undefined;
+  return {
+    ...rest,
+    nodes: scenario.nodes.map(({ id, run }) => ({ id, run: isPeer(run) ? run : { reference: true } })),
+  };
 }

@@ -4,11 +4,12 @@ import { parseHistory } from '../../../history/io/read.js';
 import { checkRun } from '../../../run/check-run.js';
 import type { RunResult } from '../../../run/result.js';
 import type { RecordedSimulation } from '../../../run/run-options.js';
-import { checkInSimulation, checkInterruptibly } from '../../../run/simulate.js';
-import { hasUserPrograms, withReferencePrograms } from '../../../run/user-programs.js';
+import { checkInSimulation } from '../../../run/simulate-in-memory.js';
+import { hasUserPrograms } from '../../../run/user-programs.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import { checkInterruptibly } from '../explore/check-interruptibly.js';
 import { findRuleViolation } from '../variants/variant.js';
-import { type FailingRun, type ShrinkTarget, withCheckerOf } from './candidate-tester.js';
+import { type FailingRun, type ShrinkTarget, withCheckerOf, withReferencePrograms } from './candidate-tester.js';
 import { showsAfterHealing, showsWithinWaits, withShortWaits } from './short-waits.js';
 
 /** The run with which shrinking begins. */

@@ -4,10 +4,11 @@ import { listFindingIds, selectsFinding } from '../../../../checkers/core/findin
 import { weighRun } from '../../../../checkers/core/obligations/many-runs.js';
 import type { History } from '../../../history/history.js';
 import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
-import { checkInterruptibly, EventLimitError } from '../../../run/simulate.js';
+import { EventLimitError } from '../../../run/simulate-in-memory.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { ScenarioError } from '../../../scenario/scenario-error.js';
 import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
+import { checkInterruptibly } from '../explore/check-interruptibly.js';
 import { type CandidateBase, candidateToScenario, type ShrinkCandidate } from './candidate.js';
 
 /** A fault, a stall or an operation of a shrunk scenario. */

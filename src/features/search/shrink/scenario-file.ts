@@ -3,7 +3,7 @@ import { listFindingIds, ruleOfFinding, selectsFinding } from '../../../../check
 import { maskReportText } from '../../../history/output-masking.js';
 import { OWN_SCENARIO_CONTEXT, openScenario } from '../../../run/open-scenario.js';
 import { systemReference } from '../../../run/open-system.js';
-import { runInSimulation } from '../../../run/simulate.js';
+import { runInSimulation } from '../../../run/simulate-in-memory.js';
 import { hasUserPrograms } from '../../../run/user-programs.js';
 import { runWorkerPool } from '../../../run/worker-pool.js';
 import { withClientCommand } from '../../../scenario/overrides.js';

@@ -5,7 +5,7 @@ import { SYSTEMS } from '../../../banks/registry.js';
 import { formatScenarioDuration } from '../../../hosts/node-api/duration.js';
 import { openScenario, SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
 import { openSystemFile } from '../../../run/open-system.js';
-import { checkInSimulation } from '../../../run/simulate.js';
+import { checkInSimulation } from '../../../run/simulate-in-memory.js';
 import { withSeed } from '../../../scenario/overrides.js';
 import { parseScenario } from '../../../scenario/parse.js';
 import type { NodeRun, Scenario } from '../../../scenario/scenario.js';

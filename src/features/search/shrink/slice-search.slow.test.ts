@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { openScenario, SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
-import { checkInSimulation } from '../../../run/simulate.js';
+import { checkInSimulation } from '../../../run/simulate-in-memory.js';
 import { withSeed } from '../../../scenario/overrides.js';
 import { parseScenario } from '../../../scenario/parse.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';

@@ -1,10 +1,10 @@
 import type { History } from '../../../history/history.js';
 import { readStallEvents, type StallEvent } from '../../../history/stall-events.js';
 import { formatScenarioDuration } from '../../../hosts/node-api/duration.js';
-import { hasStallableNodes } from '../../../run/user-programs.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { ddminAsync } from '../../../support/ddmin.js';
+import { hasStallableNodes } from '../../simulators/stalls/plan.js';
 import type { ShrinkCandidate } from './candidate.js';
 import type { CandidateTester } from './candidate-tester.js';
 

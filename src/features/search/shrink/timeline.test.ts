@@ -1,7 +1,7 @@
 import type { Violation } from '../../../../checkers/core/verdict.js';
 import { SYSTEMS } from '../../../banks/registry.js';
 import type { EventSourceName } from '../../../history/event.js';
-import { checkInSimulation } from '../../../run/simulate.js';
+import { checkInSimulation } from '../../../run/simulate-in-memory.js';
 import { candidateToScenario, type ShrinkCandidate } from './candidate.js';
 import { pinFaults } from './pinned-faults.js';
 import { type FailureTimeline, readFailureTimeline, removeInterval, timelineToCandidate } from './timeline.js';

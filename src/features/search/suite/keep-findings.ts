@@ -2,6 +2,7 @@
 
 import { findingIdOf, listFindingIds } from '../../../../checkers/core/finding-id.js';
 import { violationsInReportOrder } from '../../../../checkers/core/violation-order.js';
+import { withReportedSimulator } from '../../../app/run/launcher-fallback.js';
 import { formatScenarioFor } from '../../../app/scenario-files.js';
 import type { TestedSuite } from '../../../conform/conclude-suite.js';
 import { failsConformance } from '../../../conform/conclusion.js';
@@ -17,7 +18,6 @@ import { slugify } from '../../../support/slug.js';
 import { writeNewFile } from '../../../support/write-new-file.js';
 import { trialsOf } from '../../services/definition/trials.js';
 import type { SuiteFinding } from '../../services/report/comparison.js';
-import { withReportedSimulator } from '../../simulators/native-fallback.js';
 import { chooseRuleToShrink } from '../session/shrink-failures.js';
 import type { ShrunkFile } from '../shrink/scenario-file.js';
 import { completedSearchOf, type FailureToShrink, findSearchFailure } from './generated-search.js';

@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
+import { hasHostablePrograms } from '../../../run/launcher.js';
 import { isBuiltInSystem, toPortableScenario } from '../../../run/open-system.js';
-import { hasHostablePrograms, hasUserPrograms } from '../../../run/user-programs.js';
+import { hasUserPrograms } from '../../../run/user-programs.js';
 import { runWorkerPool } from '../../../run/worker-pool.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { hasNativeNodes } from '../../simulators/native/native-nodes.js';

@@ -4,11 +4,11 @@ import type { Verdict, Violation } from '../../../../checkers/core/verdict.js';
 import type { History } from '../../../history/history.js';
 import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
 import type { CheckOverrides } from '../../../run/check-run.js';
-import { digestRun } from '../../../run/determinism.js';
-import { checkInSimulation, EventLimitError } from '../../../run/simulate.js';
+import { digestRun } from '../../../run/divergence.js';
+import { checkInSimulation, EventLimitError } from '../../../run/simulate-in-memory.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { simulateFromSnapshots } from '../../clusters/simulated/snapshot-runs.js';
 import { withHostedNodes } from '../../simulators/lockstep/hosted/hosting.js';
+import { simulateFromSnapshots } from '../../simulators/native/snapshot-runs.js';
 import { type WeighedSchedule, weighSchedule } from '../kept/weigh-schedule.js';
 
 /** A changed copy of a scenario to simulate: a candidate of the shrinker, or a nearby schedule of a kept failure. */

@@ -1,7 +1,7 @@
 import { fromPortableScenario, type PortableScenario } from '../../../run/open-system.js';
-import { serveTasks } from '../../../run/worker-pool.js';
+import { type KnownRun, serveTasks } from '../../../run/worker-pool.js';
+import { performHosted } from '../../simulators/lockstep/hosted/hosted-work.js';
 import { HostingError } from '../../simulators/lockstep/hosted/hosting.js';
-import { type KnownRun, performHosted } from '../explore/hosted-work.js';
 import { simulateVariant, type Variant } from './variant.js';
 
 export interface VariantTask extends Omit<Variant, 'scenario'> {

@@ -29,7 +29,7 @@ import { createPilotRuns } from '../../search/explore/pilot-runs.js';
 import { createPilotScenario } from '../../search/generate/setups.js';
 import { isSingleMachine, restrictSetups } from '../../search/session/explore-system.js';
 import { calibrateProfile, readDeclaredProfile } from '../../search/session/pilots.js';
-import { reportSlowStartups } from '../../simulators/simulated-programs.js';
+import { reportSlowStartups } from '../../simulators/native/slow-startups.js';
 import type { OperationRow } from '../model/operation-row.js';
 import type { TracedRun } from '../model/traced-run.js';
 import { listGivenRows } from '../observe/operation-rows.js';

@@ -10,11 +10,12 @@ import { maskReportText } from '../../../history/output-masking.js';
 import { createScenarioDriver, type ScenarioDriver } from '../../../run/drivers/scenario-driver.js';
 import { runScenario } from '../../../run/run.js';
 import type { ScenarioRunOptions } from '../../../run/run-options.js';
-import { type RecordingOptions, recordInterruptibly } from '../../../run/simulate.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { truncateText } from '../../../support/format-text.js';
-import { allowSnapshots } from '../../clusters/simulated/snapshot-runs.js';
+import { allowSnapshots } from '../../simulators/native/snapshot-runs.js';
 import { createConnectionLog } from '../../simulators/network/tap.js';
+import type { InterruptibleOptions } from '../../simulators/record-interruptibly.js';
+import { recordInterruptibly } from '../../simulators/record-interruptibly.js';
 import type { TracedRun, TraceSettings } from '../model/traced-run.js';
 import type { DerivedSuite, ScriptTracer } from '../suite/suite.js';
 
@@ -28,7 +29,10 @@ const MAX_PROBLEM_LENGTH = 700;
 const MAX_TRACE_STEPS = 200_000;
 
 /** Gives each script a run of its own. */
-export function traceInOwnRuns(options: TraceOptions, onInterrupted: RecordingOptions['onInterrupted']): TraceAttempt {
+export function traceInOwnRuns(
+  options: TraceOptions,
+  onInterrupted: InterruptibleOptions['onInterrupted'],
+): TraceAttempt {
   if (options.host.kind !== 'sim') return (scenario) => traceRealRun(scenario, options);
   return async (scenario) => {
     const recording = await recordInterruptibly(options.signal, scenario, Infinity, {

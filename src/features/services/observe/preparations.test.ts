@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/exchange.js';
 import { openSystemFile } from '../../../run/open-system.js';
-import type { Recording } from '../../../run/simulate.js';
+import type { Recording } from '../../../run/simulate-in-memory.js';
 import { createPilotScenario } from '../../search/generate/setups.js';
 import type { WireStep } from '../model/wire-steps.js';
 import { listOperationPairs, scriptPairOf } from './pair-scripts.js';

@@ -1,5 +1,6 @@
 import type { LinkStalls } from '../../../hosts/node-api/stalls.js';
 import type { IncarnationContext } from '../../../hosts/sim/incarnation.js';
+import type { StreamNetwork } from '../network/stream-network.js';
 import type { LinkCommand } from './environment.js';
 import type { Frame } from './frames.js';
 import type { InputWords } from './hosted/link-api.js';
@@ -47,7 +48,7 @@ export interface LinkTransport {
 /** The incarnation that a LinkKind serves. */
 export interface LinkedNode {
   command: LinkCommand;
-  context: IncarnationContext;
+  context: LinkContext;
   output: LinkOutput;
   /** See LinkProcess. */
   readCpuMs(): number | undefined;
@@ -55,4 +56,8 @@ export interface LinkedNode {
   step(words: InputWords, payload?: Uint8Array): void;
   /** Runs a step that neither a delivery nor a timer has caused. */
   interrupt(words: InputWords, payload?: Uint8Array): void;
+}
+
+export interface LinkContext extends IncarnationContext {
+  network: StreamNetwork;
 }

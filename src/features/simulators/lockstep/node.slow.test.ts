@@ -5,8 +5,9 @@ import { parseCodeBlocks } from '../../../../test/support/docs/code-blocks.js';
 import { UPDATE_GOLDEN } from '../../../../test/support/golden.js';
 import type { HostListener } from '../../../hosts/host.js';
 import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
-import { createSimulator, type Simulator } from '../../../hosts/sim/simulator.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
+import type { MachineSimulator } from '../machine-simulator.js';
+import { createMachineSimulator } from '../machine-simulator.js';
 import { createLinkCommandFactory } from './environment.js';
 import { discardPooledProcesses } from './pool.js';
 
@@ -26,7 +27,12 @@ const everyStep = (text: string) =>
   script(`say 'ready 1'; while hear; do if [ $word = end ]; then say 'ready 1'; else ${text}; fi; done`);
 
 /** Starts n1, lets `plan` schedule further actions, and runs to the end. A local event `mark` crashes the node. */
-function simulateNode(command: string[], plan: (host: Simulator) => void = () => {}, seed = 1, powerLoss = true) {
+function simulateNode(
+  command: string[],
+  plan: (host: MachineSimulator) => void = () => {},
+  seed = 1,
+  powerLoss = true,
+) {
   const trace: string[] = [];
   const listener: HostListener = {
     started() {},
@@ -39,7 +45,7 @@ function simulateNode(command: string[], plan: (host: Simulator) => void = () =>
       trace.push(['ended', signal ?? code, afterDiskError && 'crashed', stderrTail].filter(Boolean).join(' ')),
     broken: (problem) => trace.push(problem),
   };
-  const host = createSimulator(
+  const host = createMachineSimulator(
     { seed, programs: { n1: createLinkCommandFactory()(command) }, inbox: 0, powerLoss },
     listener,
   );
@@ -53,8 +59,8 @@ function simulateNode(command: string[], plan: (host: Simulator) => void = () =>
   return { host, trace, output: host.output.map(({ text }) => text) };
 }
 
-const deliverInit = (host: Simulator) => host.deliver('n1', 1, 1, INIT);
-const restartAt = (time: number) => (host: Simulator) =>
+const deliverInit = (host: MachineSimulator) => host.deliver('n1', 1, 1, INIT);
+const restartAt = (time: number) => (host: MachineSimulator) =>
   host.schedule(time, () => {
     host.end('n1', 1, 'kill');
     host.start('n1', 2);
@@ -91,7 +97,7 @@ describe('faults', () => {
 
   test('"kill soon" can crash a node between any two frames', () => {
     const link = everyStep("[ $word = start ] || for n in 1 2 3 4 5 6; do say 'event - -' $n; done; say 'idle -'");
-    const plan = (host: Simulator) =>
+    const plan = (host: MachineSimulator) =>
       host.schedule(1e6, () => {
         host.end('n1', 1, 'kill soon');
         deliverInit(host);
@@ -110,7 +116,8 @@ describe('faults', () => {
   });
 
   test('a timer does not fire early if the clock slows down', () => {
-    const slowDown = (host: Simulator) => host.schedule(50e6, () => host.setClock!('n1', { by: 0, drift: -0.5 }));
+    const slowDown = (host: MachineSimulator) =>
+      host.schedule(50e6, () => host.setClock!('n1', { by: 0, drift: -0.5 }));
     const { host, trace } = simulateNode(sleeper, slowDown);
     expect([host.now(), trace]).toEqual([150e6, [expect.stringMatching(/^wake 82659511000000 /)]]);
   });
@@ -146,7 +153,7 @@ describe('faults', () => {
         deliver) printf 012345 >f; for n in 0 1 2 3 4; do say "write 1 $n" $n; done; say 'send n2 1 -' ;;
         flush) [ ! -s f ] || say 'write 1 5' 5 ;;
       esac; say 'idle -'`);
-    const plan = (host: Simulator) => {
+    const plan = (host: MachineSimulator) => {
       host.schedule(1e6, () => {
         host.end('n1', 1, 'kill soon');
         deliverInit(host);

@@ -21,7 +21,7 @@ import {
 import { startHostedLink } from './hosted/hosted-link.js';
 import type { InputWords } from './hosted/link-api.js';
 import { createLateEffects } from './late-effects.js';
-import type { LinkedNode, LinkKind } from './link-kind.js';
+import type { LinkContext, LinkedNode, LinkKind } from './link-kind.js';
 import { createLinkOutput } from './link-output.js';
 import { type LinkProcess, StepLimitError } from './link-process.js';
 import type { ProcessEnd } from './monitor.js';
@@ -35,7 +35,7 @@ import { refuseProgram } from './refusal.js';
  * The process gets one input at a time. Everything that it does in response is read first, and then applied frame by
  * frame. A crash can therefore fall between any two frames, although the process itself has finished the step.
  */
-export function startLockstepNode(command: LinkCommand, context: IncarnationContext, bootDelay: number): SimulatedCode {
+export function startLockstepNode(command: LinkCommand, context: LinkContext, bootDelay: number): SimulatedCode {
   const { node, clock, disk } = context;
   const files = createFileFrames(command, context, beginSync);
   const lateEffects = createLateEffects(context);

@@ -1,3 +1,5 @@
+import type { AppContext } from '../../../app/context.js';
+import { escapeTerminal } from '../../../report/escape.js';
 import { openCacheEntry } from '../../../support/command-cache.js';
 
 /** Explains to the user why a member starts slowly in every run. */
@@ -38,4 +40,9 @@ export function takeStartupNotes(minCpuMs = SLOW_STARTUP_MS): string[] {
         `Note: each start of ${member} takes ${(cpuMs / 1000).toFixed(1)} CPU seconds: ${CAUSES[end.cause]!(end.detail)}. ` +
         'A single process that loads its code first starts fastest (see docs/reference/native.md#start-ups).',
     );
+}
+
+/** Call this after runs in this process that may have recorded a snapshot. */
+export function reportSlowStartups({ onNotice }: AppContext): void {
+  for (const note of takeStartupNotes()) onNotice(escapeTerminal(note));
 }

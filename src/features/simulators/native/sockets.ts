@@ -1,7 +1,7 @@
-import type { IncarnationContext } from '../../../hosts/sim/incarnation.js';
 import type { LinkCommand } from '../lockstep/environment.js';
 import { encodeFrame, type Frame, integerArgument, stepWords } from '../lockstep/frames.js';
 import type { InputWords } from '../lockstep/hosted/link-api.js';
+import type { LinkContext } from '../lockstep/link-kind.js';
 import { NAME_SERVER } from '../network/name-server.js';
 import {
   INTERRUPT_INTERVAL,
@@ -32,7 +32,7 @@ export interface MachineSockets {
 /** A program may try its own port for this many ns before another of its threads or processes listens there. */
 const LISTEN_TIMEOUT = 5e9;
 
-export function createMachineSockets(command: LinkCommand, context: IncarnationContext): MachineSockets {
+export function createMachineSockets(command: LinkCommand, context: LinkContext): MachineSockets {
   const { node, network } = context;
   const isIsolated = !Object.hasOwn(network.layout.addresses, node);
   const triedPorts = new Map<number, SocketAddress>();

@@ -2,8 +2,10 @@ import type { History } from '../../../history/history.js';
 import { readStallEvents } from '../../../history/stall-events.js';
 import { traitsOf } from '../../../history/traits.js';
 import type { LinkStalls } from '../../../hosts/node-api/stalls.js';
+import { usesStdio } from '../../../hosts/node-api/transport.js';
+import { documentOf } from '../../../scenario/overrides.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { keptOf } from '../../search/kept/section.js';
+import { parseGoRunCommand } from '../../../support/go-command.js';
 import { hasNativeNodes } from '../native/native-nodes.js';
 import { listedStallsOf, longStallsOf } from './section.js';
 
@@ -33,8 +35,16 @@ export function listUnreachedStalls(scenario: Pick<Scenario, 'plans'>, history: 
 
 /** A kept failure needs no warning, because it looks for the new place. */
 export function warnUnreachedStalls(scenario: Scenario, history: History): string[] {
-  return (keptOf(scenario) ? [] : listUnreachedStalls(scenario, history)).map(
+  return (documentOf(scenario).kept ? [] : listUnreachedStalls(scenario, history)).map(
     (at) =>
       `no ${hasNativeNodes(scenario) ? 'thread' : 'goroutine'} stalled at ${at}; if that line has moved, change it under "stalls"`,
+  );
+}
+
+/** Returns whether a node has threads or goroutines that the simulator can stall. */
+export function hasStallableNodes(scenario: Pick<Scenario, 'nodes' | 'simulator'>): boolean {
+  return (
+    hasNativeNodes(scenario) ||
+    scenario.nodes.some(({ run }) => 'command' in run && usesStdio(run) && parseGoRunCommand(run.command) !== undefined)
   );
 }

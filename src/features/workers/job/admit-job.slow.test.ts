@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { createScenarioOverride, type RunOverrides } from '../../../app/run/scenario-overrides.js';
 import { openScenario } from '../../../run/open-scenario.js';
-import { runInSimulation } from '../../../run/simulate.js';
+import { runInSimulation } from '../../../run/simulate-in-memory.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { VERSION } from '../../../support/package-root.js';
 import { discardPooledProcesses } from '../../simulators/lockstep/pool.js';

@@ -8,7 +8,7 @@ import { linearizability } from '../../../../checkers/more/linearizability/check
 import { serializability } from '../../../../checkers/serializability/checker.js';
 import { readLog } from '../../../history/logs/read-log.js';
 import { RECORDED_SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
-import { runInSimulation } from '../../../run/simulate.js';
+import { runInSimulation } from '../../../run/simulate-in-memory.js';
 import { parseScenario } from '../../../scenario/parse.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { renderViolationPicture } from './picture.js';

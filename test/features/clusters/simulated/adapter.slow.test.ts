@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { openScenario } from '../../../../src/run/open-scenario.js';
-import { checkInSimulation, runInSimulation } from '../../../../src/run/simulate.js';
+import { checkInSimulation, runInSimulation } from '../../../../src/run/simulate-in-memory.js';
 import { withSeed } from '../../../../src/scenario/overrides.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';

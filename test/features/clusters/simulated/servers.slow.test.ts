@@ -8,7 +8,7 @@ import { discardPooledProcesses } from '../../../../src/features/simulators/lock
 import { repeatRun } from '../../../../src/run/determinism.js';
 import { openScenario } from '../../../../src/run/open-scenario.js';
 import { openSystemFile } from '../../../../src/run/open-system.js';
-import { checkInSimulation } from '../../../../src/run/simulate.js';
+import { checkInSimulation } from '../../../../src/run/simulate-in-memory.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';

@@ -2,18 +2,18 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
+import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
+import { takeStartupNotes } from '../../../../src/features/simulators/native/slow-startups.js';
 import {
   allowSnapshots,
   hasWrongDate,
   isRestored,
   simulateFromSnapshots,
-} from '../../../../src/features/clusters/simulated/snapshot-runs.js';
-import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
-import { takeStartupNotes } from '../../../../src/features/simulators/native/slow-startups.js';
+} from '../../../../src/features/simulators/native/snapshot-runs.js';
 import type { SnapshotUse } from '../../../../src/features/simulators/native/snapshots.js';
-import { digestRun } from '../../../../src/run/determinism.js';
+import { digestRun } from '../../../../src/run/divergence.js';
 import { openScenario } from '../../../../src/run/open-scenario.js';
-import { recordInSimulation } from '../../../../src/run/simulate.js';
+import { recordInSimulation } from '../../../../src/run/simulate-in-memory.js';
 import type { Scenario } from '../../../../src/scenario/scenario.js';
 import { discardCommandCache } from '../../../../src/support/command-cache.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { openScenario } from '../../../../src/run/open-scenario.js';
-import { recordInSimulation } from '../../../../src/run/simulate.js';
+import { recordInSimulation } from '../../../../src/run/simulate-in-memory.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { probeProgram, testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';

@@ -11,7 +11,7 @@ import { discardPooledProcesses } from '../../../../src/features/simulators/lock
 import { readHistoryFile } from '../../../../src/history/io/read.js';
 import { openScenario } from '../../../../src/run/open-scenario.js';
 import { openSystemFile } from '../../../../src/run/open-system.js';
-import { runInSimulation } from '../../../../src/run/simulate.js';
+import { runInSimulation } from '../../../../src/run/simulate-in-memory.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
 import { summarizeExchange } from '../../../support/decode-segments.js';

@@ -12,7 +12,7 @@ import { discardPooledProcesses } from '../../../../src/features/simulators/lock
 import { listGeneratedKinds } from '../../../../src/history/fault-kinds.js';
 import { openScenario } from '../../../../src/run/open-scenario.js';
 import { openSystemFile } from '../../../../src/run/open-system.js';
-import { checkInSimulation } from '../../../../src/run/simulate.js';
+import { checkInSimulation } from '../../../../src/run/simulate-in-memory.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
 import { summarizeExchange } from '../../../support/decode-segments.js';

@@ -5,7 +5,7 @@ import { repeatThoroughly } from '../../../../src/run/determinism.js';
 import { SCENARIO_CONTEXT } from '../../../../src/run/open-scenario.js';
 import { openSystemFile } from '../../../../src/run/open-system.js';
 import { runScenario } from '../../../../src/run/run.js';
-import { checkInSimulation } from '../../../../src/run/simulate.js';
+import { checkInSimulation } from '../../../../src/run/simulate-in-memory.js';
 import { parseScenario } from '../../../../src/scenario/parse.js';
 import { inTempDir } from '../../../campaigns/temp-dir.js';
 import { probeProgram, testUnlessMissing } from '../../../support/external-programs.js';

@@ -5,9 +5,10 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { createNativeLinkCommand } from '../../../../src/features/simulators/lockstep/environment.js';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
+import type { MachineSimulator } from '../../../../src/features/simulators/machine-simulator.js';
+import { createMachineSimulator } from '../../../../src/features/simulators/machine-simulator.js';
 import type { NativeServer } from '../../../../src/features/simulators/native/program.js';
 import type { HostListener } from '../../../../src/hosts/host.js';
-import { createSimulator, type Simulator } from '../../../../src/hosts/sim/simulator.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
@@ -49,13 +50,13 @@ function runOnKernel(probe: string): string[] {
 function simulate(
   probe: string,
   seed = 1,
-  plan: (host: Simulator) => void = () => {},
+  plan: (host: MachineSimulator) => void = () => {},
   server?: NativeServer,
 ): string[] {
   const listener: HostListener = { started() {}, published() {}, reported() {}, exited() {}, broken() {} };
   const asServer = server && { argv: [program, probe], cwd: '/run/data', variables: { TOUCHSTONE_DATA_DIR: '.' } };
   const programs = { n1: { ...createNativeLinkCommand([program, probe], asServer), ...(server && { server }) } };
-  const host = createSimulator({ seed, programs, inbox: 0 }, listener);
+  const host = createMachineSimulator({ seed, programs, inbox: 0 }, listener);
   try {
     host.start('n1', 1);
     plan(host);
@@ -124,7 +125,7 @@ testNative('calls that only tune performance succeed', async () => {
 });
 
 testNative('a terminal has modes and a size, and is read and written in lines', async () => {
-  const type = (host: Simulator) => host.deliver('n1', 1, 1, Buffer.from('a\nbcd\n'));
+  const type = (host: MachineSimulator) => host.deliver('n1', 1, 1, Buffer.from('a\nbcd\n'));
   expect(resultsOf(simulate('terminal', 1, type, { onTerminalOutput() {} }))).toEqual([
     ...['3', '0', '1', '1', '0', '1000', 'Bad address', 'No such device or address'],
     ...['2', '4', 'unflushed', 'done'],
@@ -138,7 +139,7 @@ testNative('stdio does not buffer the lines of an output file', async () => {
   expect(writes).toEqual(['', 'first\n', '', 'second\n']);
 });
 
-const restart = (host: Simulator) =>
+const restart = (host: MachineSimulator) =>
   host.schedule(1e9, () => {
     host.end('n1', 1, 'kill');
     host.start('n1', 2);

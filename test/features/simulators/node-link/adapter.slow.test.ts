@@ -4,9 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createAdapterLinkCommand } from '../../../../src/features/simulators/lockstep/environment.js';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
+import type { MachineSimulator } from '../../../../src/features/simulators/machine-simulator.js';
+import { createMachineSimulator } from '../../../../src/features/simulators/machine-simulator.js';
 import type { TcpSegment } from '../../../../src/features/simulators/network/packets.js';
 import type { HostListener } from '../../../../src/hosts/host.js';
-import { createSimulator, type Simulator } from '../../../../src/hosts/sim/simulator.js';
 import { inheritForNode } from '../../../../src/support/inherited-variables.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'adapter-link-'));
@@ -26,7 +27,7 @@ const PRELUDE = `
     .on('error', (error) => print(error.message, 'after', seconds(), 's'));`;
 
 /** Plays the kernel and the program of the machine `server`. */
-type Server = (segment: TcpSegment, send: (...replies: TcpSegment[]) => void, simulator: Simulator) => void;
+type Server = (segment: TcpSegment, send: (...replies: TcpSegment[]) => void, simulator: MachineSimulator) => void;
 
 const data = (text: string): TcpSegment => ({ kind: 'data', bytes: Buffer.from(text) });
 const accepting =
@@ -63,7 +64,7 @@ function simulate(source: string, server: Server = accepting(), seed = 1) {
     started() {},
     exited: (_node, _incarnation, { stderrTail }) => void (printed += `exited: ${stderrTail}`),
   };
-  const simulator = createSimulator(
+  const simulator = createMachineSimulator(
     { seed, programs: { adapter: command }, inbox: 0, layout },
     listener as HostListener,
   );

@@ -1,5 +1,5 @@
 import { openScenario } from '../../../../src/run/open-scenario.js';
-import { runInSimulation } from '../../../../src/run/simulate.js';
+import { runInSimulation } from '../../../../src/run/simulate-in-memory.js';
 import { withNodeCommand } from '../../../../src/scenario/overrides.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { printedLines, storedEvents, useNodePrograms } from '../../../support/examples/node-programs.js';

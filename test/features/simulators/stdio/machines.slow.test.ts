@@ -8,7 +8,7 @@ import { shrink } from '../../../../src/features/search/shrink/shrink.js';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { readHistoryFile } from '../../../../src/history/io/read.js';
 import { openScenario, parseRecordedScenario } from '../../../../src/run/open-scenario.js';
-import { runInSimulation } from '../../../../src/run/simulate.js';
+import { runInSimulation } from '../../../../src/run/simulate-in-memory.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { probeProgram, testUnlessMissing } from '../../../support/external-programs.js';
 

@@ -8,7 +8,7 @@ import { rebuildGoModule } from '../../../../src/features/simulators/lockstep/wa
 import { digestProgram } from '../../../../src/features/workers/job/digests.js';
 import { readStallEvents } from '../../../../src/history/stall-events.js';
 import { SCENARIO_CONTEXT } from '../../../../src/run/open-scenario.js';
-import { runInSimulation } from '../../../../src/run/simulate.js';
+import { runInSimulation } from '../../../../src/run/simulate-in-memory.js';
 import { withNodeCommand } from '../../../../src/scenario/overrides.js';
 import { parseScenario } from '../../../../src/scenario/parse.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';

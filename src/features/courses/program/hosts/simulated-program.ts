@@ -1,6 +1,7 @@
 import type { HostListener } from '../../../../hosts/host.js';
 import { createSimulator, type Simulator, type SimulatorOptions } from '../../../../hosts/sim/simulator.js';
 import { createNativeLinkCommand } from '../../../simulators/lockstep/environment.js';
+import { linkProgram } from '../../../simulators/machine-simulator.js';
 import { findNativeProgram } from '../../../simulators/native/program.js';
 import type { ProgramEnd } from '../program-host.js';
 import type { WholeProgram } from '../whole-program.js';
@@ -48,7 +49,7 @@ export function createProgramSimulator(
   };
   let onEnd: (end: ProgramEnd) => void;
   const simulator = createSimulator(
-    { ...options, programs: { [node]: command } },
+    { ...options, programs: { [node]: linkProgram(command) } },
     {
       ...listener,
       started() {},

@@ -1,16 +1,16 @@
 import { canonicalJson } from '../../../../history/json/exact-json.js';
-import { firstDivergence } from '../../../../run/determinism.js';
+import { firstDivergence } from '../../../../run/divergence.js';
 import type { RecordedSimulation } from '../../../../run/run-options.js';
 import type { Scenario } from '../../../../scenario/scenario.js';
 import { publishWork } from '../../../../support/work-channel.js';
 import { hasSavedStore } from '../../../clusters/members/section.js';
+import { discardPooledProcesses } from '../../../simulators/lockstep/pool.js';
 import {
   allowSnapshots,
   isDueToSnapshots,
   isRestored,
   reviewSnapshots,
-} from '../../../clusters/simulated/snapshot-runs.js';
-import { discardPooledProcesses } from '../../../simulators/lockstep/pool.js';
+} from '../../../simulators/native/snapshot-runs.js';
 import type { SnapshotUse } from '../../../simulators/native/snapshots.js';
 import { trialsOf } from '../../definition/trials.js';
 import type { TracedRun, TraceSettings } from '../../model/traced-run.js';

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import type { Recorder } from '../../../../history/recorder.js';
 import type { NodeOutput } from '../../../../hosts/sim/simulator.js';
 import { RunNotStartedError } from '../../../../run/not-started-error.js';
+import type { RunOutcome } from '../../../../run/result.js';
 import { nameRun, performRun, type RunCleanup } from '../../../../run/run.js';
 import type { RunControl, ScenarioRunOptions, StartedRun } from '../../../../run/run-options.js';
-import type { SimulationOutcome } from '../../../../run/simulate.js';
 import type { Scenario } from '../../../../scenario/scenario.js';
 import { guardFolder, removeGuardedFolder } from '../../../../support/process-groups.js';
 import { createTrafficCapture } from '../../../clusters/capture/traffic-capture.js';
@@ -32,7 +32,7 @@ export function startSessionRun(
   const capture = createTrafficCapture();
   const connections = createConnectionLog();
   let started: StartedRun | undefined;
-  let outcome: SimulationOutcome | undefined;
+  let outcome: RunOutcome | undefined;
 
   async function run(): Promise<void> {
     const control: RunControl = {

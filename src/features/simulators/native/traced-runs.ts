@@ -2,21 +2,29 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { LinkLimitError, NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
-import type { Divergence } from '../../../run/determinism.js';
-import { recordInSimulation } from '../../../run/simulate.js';
+import { escapeTerminal } from '../../../report/escape.js';
+import type { Divergence } from '../../../run/divergence.js';
+import { recordInSimulation } from '../../../run/simulate-in-memory.js';
 import { withSimulator } from '../../../scenario/overrides.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { withActivity } from '../../../support/activity.js';
+import { truncateText } from '../../../support/format-text.js';
 import { guardFolder, removeGuardedFolder } from '../../../support/process-groups.js';
-import { discardPooledProcesses } from '../../simulators/lockstep/pool.js';
-import { chooseTraceFile, compareTraces, type TraceDifference } from '../../simulators/native/call-trace.js';
-import { hasNativeNodes } from '../../simulators/native/native-nodes.js';
+import { discardPooledProcesses } from '../lockstep/pool.js';
+import { chooseTraceFile, compareTraces, type TraceDifference } from './call-trace.js';
 
-export const TRACED_RUNS = 3;
+declare module '../../../run/divergence.js' {
+  interface Divergence {
+    /** Where further runs have differed in their system calls. */
+    calls?: TraceDifference;
+  }
+}
+
+const TRACED_RUNS = 3;
 
 /** Runs a native seed that did not repeat a few more times, up to its divergence, and adds where their system calls part. */
-export function traceDivergence(scenario: Scenario, divergence: Divergence): Divergence {
-  if (!hasNativeNodes(scenario) || divergence.row < 0) return divergence;
+export function traceSystemCalls(scenario: Scenario, divergence: Divergence): Divergence {
+  if (divergence.row < 0) return divergence;
   const folder = mkdtempSync(join(tmpdir(), 'touchstone-trace-'));
   guardFolder(folder);
   const file = join(folder, 'calls');
@@ -51,4 +59,23 @@ function compareTracedRuns(scenario: Scenario, events: number, file: string): Tr
     if (difference !== undefined) return difference;
   }
   return undefined;
+}
+
+const MAX_CALL_LENGTH = 200;
+
+/** Formats what `traceDivergence` has found. */
+export function formatCallDifference({ calls }: Pick<Divergence, 'calls'>): string[] {
+  if (calls === undefined)
+    return [
+      `Up to ${TRACED_RUNS} more runs showed no difference in their system calls. To trace others, set TOUCHSTONE_NATIVE_TRACE`,
+      '(see docs/reference/native.md#tracing-calls).',
+    ];
+  const format = (label: string, line = '(the run had ended)') =>
+    `  ${label.padEnd(9)} ${truncateText(escapeTerminal(line), MAX_CALL_LENGTH)}`;
+  return [
+    'The system calls of two more runs part here (machine, seconds since its start, thread, call):',
+    ...calls.before.map((line) => format('both', line)),
+    format('one', calls.first),
+    format('the other', calls.second),
+  ];
 }

@@ -1,15 +1,8 @@
-import { memorySink } from '../../../history/io/recorder/sinks.js';
-import { digestRun } from '../../../run/determinism.js';
-import type { PortableScenario } from '../../../run/open-system.js';
-import { simulate } from '../../../run/simulate.js';
-import type { Scenario } from '../../../scenario/scenario.js';
-import { enableHosting, HostingError, withHostedNodes } from '../../simulators/lockstep/hosted/hosting.js';
-
-/** A scenario, and the digest of its run in the programs' own processes. */
-export interface KnownRun {
-  scenario: PortableScenario;
-  digest: string;
-}
+import { memorySink } from '../../../../history/io/recorder/sinks.js';
+import { digestRun } from '../../../../run/divergence.js';
+import { simulate } from '../../../../run/simulate.js';
+import type { Scenario } from '../../../../scenario/scenario.js';
+import { enableHosting, HostingError, withHostedNodes } from './hosting.js';
 
 const reproducedDigests = new Set<string>();
 

@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
-import { NotSimulableError } from '../../hosts/sim/not-simulable-error.js';
-import { findUnsupportedFault } from '../../run/unsupported-faults.js';
-import type { Scenario } from '../../scenario/scenario.js';
-import { quoteForSh } from '../../support/quote-for-sh.js';
-import { whyOnlySimulated } from '../clusters/members/requirements.js';
-import { membersOf } from '../clusters/members/section.js';
-import { trialsOf } from '../services/definition/trials.js';
-import { whyNoSimulator } from './native/availability.js';
+import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
+import { findUnsupportedFault } from '../../../run/unsupported-faults.js';
+import type { Scenario } from '../../../scenario/scenario.js';
+import { quoteForSh } from '../../../support/quote-for-sh.js';
+import { trialsOf } from '../../services/definition/trials.js';
+import { whyNoSimulator } from '../../simulators/native/availability.js';
+import { whyOnlySimulated } from '../members/requirements.js';
+import { membersOf } from '../members/section.js';
 
 /** Throws NotSimulableError, with the commands that work instead, if this machine cannot simulate the scenario's members. */
 export function ensureMembersSimulable(scenario: Scenario): void {

@@ -1,11 +1,12 @@
 import type { History } from '../../../history/history.js';
 import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
-import { countEventsToRepeat, firstDivergence, repeatRun } from '../../../run/determinism.js';
+import { repeatRun } from '../../../run/determinism.js';
+import { firstDivergence } from '../../../run/divergence.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { withActivity } from '../../../support/activity.js';
 import { openCacheEntry } from '../../../support/command-cache.js';
-import { hasNativeNodes } from '../../simulators/native/native-nodes.js';
-import type { SnapshotKind, SnapshotUse } from '../../simulators/native/snapshots.js';
+import { hasNativeNodes } from './native-nodes.js';
+import type { SnapshotKind, SnapshotUse } from './snapshots.js';
 
 /**
  * Decides which runs of a command may restore members from snapshots. A snapshot changes a run if it lacks something, or if it is
@@ -15,6 +16,13 @@ import type { SnapshotKind, SnapshotUse } from '../../simulators/native/snapshot
  * That test cannot show that the time never matters. Only a search and the shrinker use undated snapshots, because they confirm
  * what they find, and have many runs in which to find it.
  */
+
+declare module '../../../run/result.js' {
+  interface TestbedOptions {
+    /** Lets simulated machines be restored from snapshots. */
+    snapshots?: SnapshotUse | undefined;
+  }
+}
 
 const withdrawn = (kind: SnapshotKind) => openCacheEntry('snapshots withdrawn', kind);
 const trusted = (kind: SnapshotKind) => openCacheEntry('snapshots trusted', kind);
@@ -106,4 +114,16 @@ function passesShortTest(scenario: Scenario, run: SimulatedRun, { restored }: Sn
 /** Whether a run that has thrown `error` deserves another attempt without snapshots. */
 export function isDueToSnapshots(error: unknown, use: SnapshotUse | undefined): boolean {
   return error instanceof NotSimulableError && isRestored(use);
+}
+
+/** The share of a passing native run that is repeated, and the least number of its events. */
+const REPEATED_START = { share: 0.25, minEvents: 500 };
+
+/**
+ * Returns how many events of a passing first seed must be repeated, or undefined for all. Native runs are slow, and what
+ * escapes that simulator mostly does so at once. The rest shows in the repetitions of failures and of the sample.
+ */
+export function countEventsToRepeat(scenario: Scenario, events: number): number | undefined {
+  const start = Math.max(REPEATED_START.minEvents, Math.ceil(REPEATED_START.share * events));
+  return hasNativeNodes(scenario) && start < events ? start : undefined;
 }

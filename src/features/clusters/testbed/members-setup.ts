@@ -1,0 +1,98 @@
+import { resolve } from 'node:path';
+import { UsageError } from '../../../app/usage-error.js';
+import { isSystemCommand } from '../../../run/open-system.js';
+import type { PlannedCommand, ProgramEnvironment, TestbedSetup } from '../../../run/testbed-setup.js';
+import { nodesSetup } from '../../../run/testbed-setup.js';
+import { documentOf } from '../../../scenario/overrides.js';
+import type { Scenario } from '../../../scenario/scenario.js';
+import { addIfAbsent } from '../../../support/collections.js';
+import { inheritForMember } from '../../../support/inherited-variables.js';
+import { listProgramSources } from '../../../support/program-sources.js';
+import { findNativeLink } from '../../simulators/native/build.js';
+import type { MembersPlan } from '../adapter/api/members.js';
+import { listMemberGroups } from '../adapter/api/members.js';
+import { membersOf } from '../members/section.js';
+import { outsideOf } from '../outside/section.js';
+import { ensureMembersRunnable } from '../setup/member-setup.js';
+import { ensureMembersSimulable } from '../setup/missing-simulator.js';
+import { occupiesFixedPorts } from '../setup/proxy-use.js';
+import { adviseJvmFlags } from '../simulated/jvm-advice.js';
+import { findTemplateInputs } from '../simulated/member-inputs.js';
+
+/** An outside system without `members` has ordinary nodes. */
+export const membersSetup: TestbedSetup = {
+  listLaunchedNodes: (scenario) => (membersOf(scenario) ? [] : scenario.nodes),
+  requiredLauncher: (scenario) => membersOf(scenario) && 'native',
+  mayLeaveSimulator: (scenario) => membersOf(scenario) !== undefined,
+  describeRealTime: (scenario) => membersOf(scenario) && 'on real servers',
+  prepare(runs, { isRemote, onNotice }) {
+    const simulated = runs.flatMap(({ scenario, isSimulated }) =>
+      isSimulated && membersOf(scenario) ? [scenario] : [],
+    );
+    if (!isRemote) {
+      simulated.forEach(ensureMembersSimulable);
+      // The scenarios of a suite share their system.
+      const bySystem = new Map(runs.map((run) => [run.scenario.definition, run]));
+      for (const { scenario, isSimulated } of bySystem.values()) ensureMembersRunnable(scenario, isSimulated);
+    }
+    prepareSimulatedMembers(simulated, onNotice);
+  },
+  ensureParallel(scenarios) {
+    const sharing = scenarios.filter((scenario) => (outsideOf(scenario) ?? membersOf(scenario))?.parallel === false);
+    if (sharing.length > 1)
+      throw new UsageError(
+        (nameOf) =>
+          `${sharing[0]!.file} uses an outside system, which parallel runs would share and reset for each other. Pass ${nameOf('--jobs')} 1, or set "parallel: true" under "outside" if each setup creates a system of its own.`,
+      );
+  },
+  hasFixedPorts: occupiesFixedPorts,
+  describeEnvironment(scenario) {
+    const plan = membersOf(scenario);
+    const own = plan ? describeMemberEnvironment(plan, scenario.config) : nodesSetup.describeEnvironment(scenario);
+    const { environment = {}, setup } = outsideOf(scenario) ?? {};
+    const added = Object.fromEntries(Object.entries(environment).filter(([, value]) => value));
+    const scripts = setup?.text.split(/\s+/).map((word) => resolve(setup.folder, word)) ?? [];
+    return {
+      ...own,
+      given: own.given.map((variables) => ({ ...variables, ...added })),
+      listSources: () => [...own.listSources(), ...scripts],
+    };
+  },
+};
+
+function describeMemberEnvironment(plan: MembersPlan, config: Scenario['config']): ProgramEnvironment {
+  const groups = listMemberGroups(plan.members).map(({ group }) => group);
+  return {
+    given: [Object.assign(inheritForMember(plan.members.inheritEnv), ...groups.map(({ env }) => env))],
+    commands: groups.map(({ command, install, migrate }) => [command, install, migrate]),
+    listSources: () => listProgramSources(findTemplateInputs(plan, config).paths),
+    adviseOn: (list) => `set a value for the test under members.env, or pass yours with "${list}" under "members"`,
+  };
+}
+
+/** Builds the native link, and gives each piece of advice once. Throws UsageError or NotSimulableError. */
+export function prepareSimulatedMembers(scenarios: readonly Scenario[], onNotice: PlannedCommand['onNotice']): void {
+  const advised = new Set<string>();
+  for (const scenario of scenarios) {
+    ensureNativeChoice(scenario);
+    findNativeLink();
+    // Other flags would change the schedule of a recorded or kept run.
+    if (scenario.isRecorded || documentOf(scenario).kept !== undefined) continue;
+    const plan = membersOf(scenario)!;
+    const advice = adviseJvmFlags(plan, scenario.config, inheritForMember(plan.members.inheritEnv));
+    if (advice !== undefined && addIfAbsent(advised, advice)) onNotice(advice);
+  }
+}
+
+function ensureNativeChoice({ simulator, nodes, definition }: Scenario): void {
+  if (simulator === 'portable')
+    throw new UsageError(
+      (nameOf) =>
+        `only the native simulator can run members. Remove ${nameOf('--simulator')}, or "simulator" in the scenario.`,
+    );
+  if (!nodes.every(({ run }) => isSystemCommand(definition, run)))
+    throw new UsageError(
+      (nameOf) =>
+        `simulated members are reached only through their adapter. Remove ${nameOf('--node')}, or "nodes.run" in the scenario.`,
+    );
+}

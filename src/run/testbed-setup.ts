@@ -1,0 +1,60 @@
+import type { Scenario } from '../scenario/scenario.js';
+import { inheritForNode } from '../support/inherited-variables.js';
+import { findCommandInputs, listProgramSources } from '../support/program-sources.js';
+
+/** What must be known about the programs of a testbed outside a run: to plan it, to launch them, and to explain why they did not start. */
+export interface TestbedSetup {
+  /** Returns the nodes that a launcher must start in a simulation. The testbed starts the others. */
+  listLaunchedNodes(scenario: Scenario): Scenario['nodes'];
+  /** Returns the name of the only launcher that can simulate the scenario, whatever it chooses. */
+  requiredLauncher(scenario: Pick<Scenario, 'plans'>): string | undefined;
+  /** Whether `--nats` takes precedence over `host: sim`. */
+  mayLeaveSimulator(scenario: Pick<Scenario, 'plans'>): boolean;
+  /** Returns the phrase for a run in real time, if it is not named for its broker. */
+  describeRealTime(scenario: Pick<Scenario, 'plans'>): string | undefined;
+  /** Throws a UserError unless the runs of one command can be performed. */
+  prepare(runs: readonly { scenario: Scenario; isSimulated: boolean }[], command: PlannedCommand): void;
+  /** Throws a UserError if runs of these scenarios must not overlap. */
+  ensureParallel(scenarios: readonly Scenario[]): void;
+  /** Whether its runs in real time cannot overlap, because they listen on the same ports. */
+  hasFixedPorts(scenario: Scenario): boolean;
+  describeEnvironment(scenario: Scenario): ProgramEnvironment;
+}
+
+export interface PlannedCommand {
+  /** True if other machines do the runs. */
+  isRemote: boolean;
+  onNotice(notice: string): void;
+}
+
+/** The variables that the programs get, and the places in which they may name others. */
+export interface ProgramEnvironment {
+  /** The variables of each kind of program. */
+  given: Record<string, unknown>[];
+  commands: unknown[];
+  listSources(): string[];
+  /** Returns a clause that says where `list`, an entry `inheritEnv`, belongs. */
+  adviseOn(list: string): string;
+}
+
+export const nodesSetup: TestbedSetup = {
+  listLaunchedNodes: ({ nodes }) => nodes,
+  requiredLauncher: () => undefined,
+  mayLeaveSimulator: () => false,
+  describeRealTime: () => undefined,
+  prepare() {},
+  ensureParallel() {},
+  hasFixedPorts: () => false,
+  describeEnvironment({ nodes }) {
+    const runs = nodes.flatMap(({ run }) => ('command' in run ? [run] : []));
+    const listPaths = () =>
+      runs.flatMap(({ command }) => findCommandInputs({ argv: command, cwd: process.cwd() }).paths);
+    return {
+      given: runs.map(({ inheritEnv }) => inheritForNode(inheritEnv)),
+      commands: runs.map(({ command }) => command),
+      listSources: () => listProgramSources(listPaths()),
+      adviseOn: (list) =>
+        `add "${list}" beside its command, under "nodes.run" in the scenario or "node" in the system file`,
+    };
+  },
+};
