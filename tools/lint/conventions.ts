@@ -214,7 +214,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
     'bench/searching/program.ts',
     'tools/build/shipped-scenarios.ts',
   ],
-  mysql2: ['src/features/services/stores'],
+  mysql2: ['src/features/clusters/stores'],
   nanoid: ['src/run', 'src/nats'],
   tinyglobby: [
     'src/features/clusters/members/setup-problems.ts',
@@ -232,12 +232,12 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
     'src/features/clusters/members/requirements.ts',
   ],
   'playwright-core': ['bench'],
-  ioredis: ['src/features/services/stores'],
-  pg: ['src/features/services/stores/postgres.ts'],
+  ioredis: ['src/features/clusters/stores'],
+  pg: ['src/features/clusters/stores/postgres.ts'],
   nats: [
     'src/features/clusters/requests/nats.ts',
     'src/features/workers/queue',
-    'src/features/services/stores/jetstream.ts',
+    'src/features/clusters/stores/jetstream.ts',
     'src/nats/client.ts',
   ],
 };

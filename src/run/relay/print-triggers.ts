@@ -1,4 +1,4 @@
-import { compilePrintPattern } from '../../features/clusters/adapter/api/prints.js';
+import { compilePrintPattern } from '../../support/print-pattern.js';
 import { matchWithinLimit, SLOW_PATTERN_ADVICE } from '../../support/bounded-match.js';
 import { getOrCreate } from '../../support/collections.js';
 import type { KeyedFault } from './fault-decisions.js';

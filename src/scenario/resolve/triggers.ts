@@ -1,4 +1,4 @@
-import { compilePrintPattern } from '../../features/clusters/adapter/api/prints.js';
+import { compilePrintPattern } from '../../support/print-pattern.js';
 import type { DiskCall } from '../../hosts/node-api/machine-faults.js';
 import type {
   Fault,

@@ -1,9 +1,9 @@
 import { operationsReadBy } from '../../../checkers/analysis/operation-fields.js';
 import { CHECKERS } from '../../../checkers/registry.js';
 import type { EndedOperation, SetupRequest, System } from '../../banks/system/system.js';
-import { isPossibleSum } from '../../features/maelstrom/workloads/counters.js';
-import { distinctKeys } from '../../features/maelstrom/workloads/key-pool.js';
-import { hasAllElements } from '../../features/maelstrom/workloads/sets.js';
+import { isPossibleSum } from '../../banks/system/final-reads.js';
+import { distinctKeys } from '../../banks/system/final-reads.js';
+import { hasAllElements } from '../../banks/system/final-reads.js';
 import type { SystemSpec } from '../../history/header.js';
 import { meaningOf } from '../../history/meaning.js';
 import { sourceOfReference } from '../../history/references.js';

@@ -49,7 +49,7 @@ export interface AdapterSettings extends Pick<MembersDefinition, 'adapter' | 're
   states?: GroupState[];
   /** It exists once the adapter has been loaded for trials. See TrialStateOptions. */
   callsFile?: string;
-  /** The journal of ../../services/requests/sessions.ts. */
+  /** The journal of ../requests/sessions.ts. */
   sessionsFile?: string;
   /** The members that have a terminal, if any do. */
   terminals?: string[];

@@ -3,12 +3,8 @@ import { findFirstMatch, matchWithinLimit, SLOW_PATTERN_ADVICE } from '../../../
 import { getOrCreate } from '../../../support/collections.js';
 import { truncateText } from '../../../support/format-text.js';
 import type { Member } from '../adapter/api/members.js';
-import {
-  compilePrintPattern,
-  listPrintPatterns,
-  type PrintPattern,
-  type PrintsSection,
-} from '../adapter/api/prints.js';
+import { listPrintPatterns, type PrintPattern, type PrintsSection } from '../adapter/api/prints.js';
+import { compilePrintPattern } from '../../../support/print-pattern.js';
 import type { MemberLine } from '../members/member-host.js';
 import { listLineTexts, type TerminalLine } from './terminal-lines.js';
 

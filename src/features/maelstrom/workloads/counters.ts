@@ -1,3 +1,4 @@
+import { isPossibleSum } from '../../../banks/system/final-reads.js';
 import { findReachableSums } from '../../../../checkers/more/counter/final-values.js';
 import type { EndedOperation } from '../../../banks/system/system.js';
 import { integerIn } from '../../../hosts/node-api/random.js';
@@ -39,11 +40,3 @@ function defineCounter(
   });
 }
 
-/** Whether a read is the sum of all acknowledged adds and some of the indefinite ones. */
-export function isPossibleSum({ value }: Record<string, unknown>, ended: readonly EndedOperation[]): boolean {
-  const deltasOf = (outcome: EndedOperation['kind']) =>
-    ended.filter(({ name, kind }) => name === 'add' && kind === outcome).map((add) => Number(add.arguments.delta));
-  const acknowledged = deltasOf('ok').reduce((sum, delta) => sum + delta, 0);
-  const ranges = findReachableSums(acknowledged, deltasOf('info')) ?? [];
-  return ranges.some(({ min, max }) => min <= Number(value) && Number(value) <= max);
-}

@@ -1,3 +1,4 @@
+import { distinctKeys } from '../../../banks/system/final-reads.js';
 import type { GenerationContext } from '../../../run/clients/operation.js';
 import { generatorState } from './generator-state.js';
 
@@ -22,10 +23,6 @@ export function keysInUse(context: GenerationContext): number[] {
   return poolOf(context).slots.map(({ key }) => key);
 }
 
-/** Returns each key once. A scenario's steps may use any JSON value as a key. */
-export function distinctKeys(keys: readonly unknown[]): unknown[] {
-  return [...new Map(keys.flatMap((key) => (key === undefined ? [] : [[JSON.stringify(key), key]]))).values()];
-}
 
 export function drawKey(context: GenerationContext, purpose: string): number {
   return drawSlot(context, purpose).key;

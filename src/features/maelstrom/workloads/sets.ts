@@ -1,3 +1,4 @@
+import { hasAllElements, serializeElements } from '../../../banks/system/final-reads.js';
 import type { EndedOperation, FinalRead } from '../../../banks/system/system.js';
 import type { PromiseSpec } from '../../../history/header.js';
 import type { SingleRequestOperation } from '../../../run/clients/operation.js';
@@ -83,17 +84,7 @@ function finalSetRead(field: string): FinalRead {
   };
 }
 
-/** Whether a list that a node has returned includes the element of every acknowledged `add` or `broadcast`. */
-export function hasAllElements(list: unknown, ended: readonly EndedOperation[]): boolean {
-  const elements = new Set(serializeElements(list));
-  return ended
-    .filter(({ name, kind }) => kind === 'ok' && (name === 'add' || name === 'broadcast'))
-    .every(({ name, arguments: args }) => elements.has(JSON.stringify(name === 'add' ? args.element : args.message)));
-}
 
-function serializeElements(list: unknown): string[] {
-  return [list].flat().map((one) => JSON.stringify(one));
-}
 
 function setProperty(says: string, add: string): PromiseSpec {
   return {

@@ -4,7 +4,8 @@ import { integerIn } from '../../../hosts/node-api/random.js';
 import type { GenerationContext } from '../../../run/clients/operation.js';
 import { CONSISTENCY_MODELS, checkOptionsOfModels } from './consistency-models.js';
 import { closedObjectSchema, defineMaelstromSystem, type MaelstromSystem } from './define.js';
-import { countSchema, distinctKeys, drawKey, drawWrite, KEY_POOL_DEFAULTS, KEY_POOL_FIELDS } from './key-pool.js';
+import { countSchema, drawKey, drawWrite, KEY_POOL_DEFAULTS, KEY_POOL_FIELDS } from './key-pool.js';
+import { distinctKeys } from '../../../banks/system/final-reads.js';
 
 type TxnConfig = { keyCount: number; maxTxnLength: number; maxWritesPerKey: number; consistencyModels: string[] };
 

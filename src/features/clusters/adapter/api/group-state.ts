@@ -1,6 +1,6 @@
 import { listMemberGroups, type MembersSection } from './members.js';
 
-/** The values of `state` that name no module. Each has a row in ../../../services/stores/stores.ts. */
+/** The values of `state` that name no module. Each has a row in ../../stores/stores.ts. */
 export const STORE_KINDS = ['postgres', 'mysql', 'redis', 'jetstream'] as const;
 export type StoreKind = (typeof STORE_KINDS)[number];
 

@@ -28,10 +28,3 @@ export function listPatternFields({ pattern, fields }: Pick<PrintPattern, 'patte
   return [...groups, ...Object.keys(fields)];
 }
 
-/** Also accepts Python's `(?P<name>...)`, `(?P=name)` and leading `(?i)`. Throws a SyntaxError. */
-export function compilePrintPattern(pattern: string): RegExp {
-  const source = pattern.replace(/\\.|\(\?P<|\(\?P=(\w+)\)/g, (token, name) =>
-    name === undefined ? token.replace('(?P<', '(?<') : `\\k<${name}>`,
-  );
-  return source.startsWith('(?i)') ? new RegExp(source.slice('(?i)'.length), 'i') : new RegExp(source);
-}
