@@ -15,6 +15,7 @@ import type { Launcher } from './run/launcher.js';
 import { LAUNCHERS } from './run/launcher.js';
 import { TESTBEDS, type Testbed } from './run/testbed.js';
 import { SECTIONS, type Section } from './scenario/section.js';
+import { SYSTEM_SECTIONS, type SystemSection } from './scenario/system-file/section.js';
 
 /**
  * The core imports no feature. It reads tables instead, each of which is defined beside the interface of its rows and starts
@@ -37,6 +38,7 @@ export interface Feature {
   testbeds?: readonly Testbed[];
   launchers?: readonly Launcher[];
   sections?: readonly Section[];
+  systemSections?: readonly SystemSection[];
 }
 
 type TableName = Exclude<keyof Feature, 'name'>;
@@ -55,6 +57,7 @@ const CATALOG: { [Table in TableName]: Readonly<Record<string, NonNullable<Featu
   testbeds: TESTBEDS,
   launchers: LAUNCHERS,
   sections: SECTIONS,
+  systemSections: SYSTEM_SECTIONS,
 };
 
 /** Appends the features' rows to the tables. Nothing else changes a table. Throws if two rows have one name. */

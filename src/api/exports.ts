@@ -36,11 +36,7 @@ export {
   type SingleRequestOperation,
 } from '../run/clients/operation.js';
 export { createReplyParser, noArgumentOperation } from '../run/clients/operation-builders.js';
-export type {
-  ArgumentContext,
-  OperationDefinition,
-  SystemDocument,
-} from '../scenario/system-file/definition.js';
+export type { ArgumentContext } from '../scenario/system-file/definition.js';
 export { type CheckOptions, check, type Log, type Property } from './check.js';
 export { type ConformResult, type ConformRun, conform } from './conform.js';
 export { historyOf, type Operation, type ReadOptions, readHistory } from './histories.js';

@@ -10,5 +10,7 @@ export type {
   AdapterRoute,
   MemberConsole,
 } from './clusters/adapter/adapter.js';
+export type { ClusterOperationDefinition as OperationDefinition } from './clusters/definition/document.js';
 export { type ExploredViolation, type ExploreResult, exploreSeeds as explore } from './search/api.js';
+export type { ServiceDocument as SystemDocument } from './services/definition/document.js';
 export { whyNoSimulator } from './simulators/native/availability.js';

@@ -5,19 +5,10 @@ import { adaptCustomChecker } from '../../checkers/core/custom-checker.js';
 import { CHECKERS, isBuiltInChecker } from '../../checkers/registry.js';
 import { SYSTEMS } from '../banks/registry.js';
 import type { System } from '../banks/system/system.js';
-import type { SetupPlace } from '../features/clusters/adapter/api/members.js';
-import { clusterOf } from '../features/clusters/adapter/api/members.js';
-import { addMemberSecrets, addRequestSecrets } from '../features/clusters/members/cluster-layout.js';
-import { readServerVersion } from '../features/clusters/members/requirements.js';
-import { listSetupProblems } from '../features/clusters/members/setup-problems.js';
 import type { NodeRun, Scenario } from '../scenario/scenario.js';
+import { listPlannedRows } from '../scenario/section.js';
 import { isSystemPath, loadSystemFile } from '../scenario/system-file/load.js';
-
-const MACHINE = {
-  readVersion: readServerVersion,
-  // The host is not known yet, and the checks for real time assume less.
-  listSetupProblems: (place: SetupPlace) => listSetupProblems(place, false),
-};
+import { SYSTEM_SECTIONS } from '../scenario/system-file/section.js';
 
 const systemsByPath = new Map<string, System>();
 
@@ -28,12 +19,11 @@ const systemsByPath = new Map<string, System>();
 export function openSystemFile(path: string): System {
   const file = resolve(path);
   const system = systemsByPath.get(file) ?? {
-    ...loadSystemFile(file, { checkers: CHECKERS }, MACHINE),
+    ...loadSystemFile(file, { checkers: CHECKERS }),
     file,
   };
   ownCheckersOf(system);
-  addMemberSecrets(clusterOf(system)?.members);
-  addRequestSecrets(clusterOf(system)?.requests);
+  for (const section of listPlannedRows(system, SYSTEM_SECTIONS)) section.open?.(system);
   systemsByPath.set(file, system);
   return system;
 }

@@ -35,6 +35,8 @@ export interface Section<Plan = unknown> {
   declare?(document: ScenarioDocument, system: System | undefined, config: Scenario['config'] | undefined): AddedNames;
   /** The plan must be plain data, so that it can go to a worker. The value may have errors: see `document.isValid`. */
   resolve(document: ScenarioDocument, known: SectionContext): Plan | undefined;
+  /** Present if the section drives the run after the steps. It then sends these requests, and injects faults of its own. */
+  listRequests?(plan: Plan): OperationStep[];
   /** Completes a scenario that was read from a file in `folder`. */
   fromFile?(scenario: Scenario, folder: string): Scenario;
   /** Returns the plan with which the run that has this header is repeated. */
@@ -76,10 +78,19 @@ export function withPlan<Plan, Planned extends Pick<Scenario, 'plans'>>(
   return { ...scenario, plans: plan === undefined ? others : { ...others, [section.name]: plan } };
 }
 
-/** Returns the rows of a table that are named for the scenario's plans, in the table's order. */
+/** Returns the rows of a table that are named for the plans of a scenario or a system, in the table's order. */
 export function listPlannedRows<Row extends { name: string }>(
   { plans = {} }: Pick<Scenario, 'plans'>,
   table: Readonly<Record<string, Row>>,
 ): Row[] {
   return Object.values(table).filter(({ name }) => plans[name] !== undefined);
+}
+
+/** Whether a section sends requests and injects faults that the scenario's steps and faults do not show. */
+export function isDrivenBySection(scenario: Pick<Scenario, 'plans'>): boolean {
+  return listPlannedRows(scenario, SECTIONS).some(({ listRequests }) => listRequests !== undefined);
+}
+
+export function listSectionRequests(scenario: Pick<Scenario, 'plans'>): OperationStep[] {
+  return listPlannedRows(scenario, SECTIONS).flatMap((one) => one.listRequests?.(planOf(scenario, one)) ?? []);
 }

@@ -1,9 +1,9 @@
 import { basename } from 'node:path';
 import type { Obligation } from '../../checkers/core/obligations/obligation.js';
-import { listTrialRequests, trialsOf } from '../features/services/definition/trials.js';
 import type { ScenarioDocument } from './document.js';
 import { parseCheckEntry } from './resolve/checks.js';
-import { type Scenario } from './scenario.js';
+import type { Scenario } from './scenario.js';
+import { listSectionRequests } from './section.js';
 import { formatFieldPath } from './system-file/source.js';
 import type { FieldPath } from './validate/field-error.js';
 
@@ -44,9 +44,8 @@ export function locatedPartsOf(
   scenario: Pick<Scenario, 'steps' | 'emits' | 'finally' | 'targets' | 'plans'>,
 ): { where: string }[] {
   const { steps = [], emits = [], finally: states = [], targets = [] } = scenario;
-  const trials = trialsOf(scenario);
   const leaves = steps.flatMap((step): object[] => ('together' in step ? step.together : [step]));
-  const requests = listTrialRequests(trials);
+  const requests = listSectionRequests(scenario);
   return [...leaves, ...requests, ...emits, ...states, ...targets].filter(
     (part): part is { where: string } => 'where' in part,
   );

@@ -8,4 +8,3 @@ export function compilePrintPattern(pattern: string): RegExp {
   );
   return source.startsWith('(?i)') ? new RegExp(source.slice('(?i)'.length), 'i') : new RegExp(source);
 }
-

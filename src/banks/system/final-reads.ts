@@ -28,4 +28,3 @@ export function isPossibleSum({ value }: Record<string, unknown>, ended: readonl
   const ranges = findReachableSums(acknowledged, deltasOf('info')) ?? [];
   return ranges.some(({ min, max }) => min <= Number(value) && Number(value) <= max);
 }
-

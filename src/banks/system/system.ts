@@ -48,7 +48,7 @@ export interface System<Config = Record<string, unknown>> {
   /** The folder with the scenarios that `conform` runs. The default is `scenarios`, beside `file`. */
   scenarios?: string;
   /** The built-in system whose reference scenarios `conform` runs too. */
-  inheritsScenariosOf?: string;
+  inheritsScenariosOf?: string | undefined;
   /** The folders in specs/ whose pages have a bank's named requirements. Its own comes last. */
   specifications?: readonly string[];
   mutants: Record<string, Mutant<Config>>;

@@ -1,4 +1,5 @@
 import type { Feature } from '../../feature.js';
+import { membersSystemSection, outsideSystemSection } from './definition/sections.js';
 import { loseReply, loseRequest } from './faults/lose-reply.js';
 import { gracefulRestart, groupFailover, operatorAction, replace, upgrade, wipe } from './faults/operator.js';
 import { outsideCommand, proxyCut, proxyStall } from './faults/outside.js';
@@ -11,6 +12,7 @@ import { membersTestbed } from './testbed/members-testbed.js';
 export const clustersFeature: Feature = {
   name: 'clusters',
   explainers: [membersExplainer],
+  systemSections: [membersSystemSection, outsideSystemSection],
   sections: [membersSection, outsideSection],
   testbeds: [membersTestbed],
   faults: [

@@ -1,12 +1,14 @@
 import type { Feature } from '../../feature.js';
 import { compare } from './compare/checker.js';
 import { initCompose } from './compose/init-flag.js';
+import { compareSystemSection } from './definition/compare.js';
 import { trialsSection } from './definition/trials.js';
 import { trialsExplainer } from './report/explainer.js';
 
 export const servicesFeature: Feature = {
   name: 'services',
   explainers: [trialsExplainer],
+  systemSections: [compareSystemSection],
   sections: [trialsSection],
   checkers: [compare],
   commandExtensions: [initCompose],

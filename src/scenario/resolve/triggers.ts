@@ -1,4 +1,3 @@
-import { compilePrintPattern } from '../../support/print-pattern.js';
 import type { DiskCall } from '../../hosts/node-api/machine-faults.js';
 import type {
   Fault,
@@ -10,12 +9,13 @@ import type {
   TriggerPattern,
 } from '../../run/faults/fault.js';
 import { isTrafficPattern } from '../../run/faults/fault.js';
+import { compilePrintPattern } from '../../support/print-pattern.js';
 import type { ScenarioDocument } from '../document.js';
 import type { FieldError, FieldPath } from '../validate/field-error.js';
 import { describeChoices } from '../validate/phrases.js';
 import { unknownNameFields } from '../validate/unknown-name.js';
 import { resolveDuration } from './durations.js';
-import { type KnownNames } from './known-names.js';
+import type { KnownNames } from './known-names.js';
 
 /** Resolves when a fault begins, and the patterns that match what nodes do. */
 

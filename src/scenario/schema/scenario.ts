@@ -40,7 +40,7 @@ export function editorSchema(registries: CompleteRegistries): GrammarSchema {
     title: 'Touchstone scenario',
     ...topLevelSchema(
       registries,
-      { ...SYSTEM_SECTIONS, nodes: nodesSchema(undefined) },
+      { ...SYSTEM_DEPENDENT_KEYS, nodes: nodesSchema(undefined) },
       { anyOf: [{ enum: systems }, SYSTEM_PATH] },
     ),
     allOf: [
@@ -64,7 +64,7 @@ function definitions(registries: CompleteRegistries): Record<string, GrammarSche
 
 type Sections = Record<string, GrammarSchema>;
 
-const SYSTEM_SECTIONS = {
+const SYSTEM_DEPENDENT_KEYS = {
   config: { description: "The system's own settings; see specs/<system>/README.md." },
   workload: { description: 'Randomly generated operations. A scenario has either workload or steps.' },
   steps: { description: 'Scripted operations, run in order. A scenario has either workload or steps.' },

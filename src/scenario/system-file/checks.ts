@@ -5,8 +5,6 @@ import { type Checker, CheckerError } from '../../../checkers/core/checker.js';
 import { adaptCustomChecker, type CustomChecker, convertRules } from '../../../checkers/core/custom-checker.js';
 import { BASIC_CHECKS, CHECKERS, isBuiltInChecker, OPERATION_CHECKS } from '../../../checkers/registry.js';
 import type { System } from '../../banks/system/system.js';
-import { listMemberGroups } from '../../features/clusters/adapter/api/members.js';
-import { listPatternFields, listPrintPatterns } from '../../features/clusters/adapter/api/prints.js';
 import type { PromiseSpec, SystemSpec } from '../../history/header.js';
 import { isSessionCheck } from '../../history/meaning.js';
 import { findIntendedField, MEMBER_MESSAGE_KINDS } from '../../history/member-messages.js';
@@ -109,7 +107,7 @@ export function compileChecks(
     );
   return {
     ...ledger,
-    checks: document.members === undefined ? names : withMoneyFirst(names),
+    checks: document.servers === undefined ? names : withMoneyFirst(names),
     checkOptions,
     ...(optionalChecks.length > 0 && { optionalChecks }),
     definedAt,
@@ -131,10 +129,9 @@ const CLOCK_READERS = { clock: 'lamport-clock', vclock: 'vector-clock' };
 
 /** Returns the checks that a file asks for by writing their section, or a pattern for one of its events or for their clock. */
 function listImpliedChecks(document: SystemDocument, spec: SystemSpec): string[] {
-  const groups = document.members === undefined ? [] : listMemberGroups(document.members);
-  const patterns = groups.flatMap(({ group }) => listPrintPatterns(group.prints));
+  const patterns = document.servers?.printed ?? [];
   const isPrinted = (section: unknown) => patterns.some(({ kind }) => Object.values(section ?? {}).includes(kind));
-  const fields = patterns.filter(({ kind }) => MEMBER_MESSAGE_KINDS.includes(kind)).flatMap(listPatternFields);
+  const fields = patterns.filter(({ kind }) => MEMBER_MESSAGE_KINDS.includes(kind)).flatMap((one) => one.fields);
   const bySection = Object.entries(SECTION_READERS).flatMap(([section, [reader]]) =>
     section in document || isPrinted(spec[section as keyof SystemSpec]) ? reader! : [],
   );

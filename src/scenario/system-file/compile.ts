@@ -2,11 +2,6 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { defineSystem } from '../../banks/system/define-system.js';
 import type { System } from '../../banks/system/system.js';
-import { declarePrintedEvents } from '../../features/clusters/definition/member-terminals.js';
-import { compileMembers } from '../../features/clusters/definition/members.js';
-import { compileRequests, fitLimitsToRequests } from '../../features/clusters/definition/requests.js';
-import { declareUsers } from '../../features/clusters/definition/users.js';
-import { compileCompare } from '../../features/services/definition/compare.js';
 import { KIND_PATTERN, KIND_SYNTAX, NODE_KINDS } from '../../history/event.js';
 import type { SystemSpec } from '../../history/header.js';
 import { parseDuration } from '../../hosts/node-api/duration.js';
@@ -22,6 +17,7 @@ import { compileBalancesRead } from './ledger.js';
 import { applyMeanings, renameRequiredFields } from './meanings.js';
 import { compileOperations } from './operations.js';
 import { validateFieldRenames, validateRenames } from './renames.js';
+import type { CompiledFields, SystemSection } from './section.js';
 import { linkSections } from './sections.js';
 import { withSessionField } from './session-field.js';
 import type { SystemFileSource } from './source.js';
@@ -29,7 +25,12 @@ import type { SystemFileSource } from './source.js';
 const NO_FAULTS = { loss: false, duplication: false, reordering: false, crashes: false };
 
 /** Compiles a document that matches its schema. The result is usable only if no error was reported meanwhile. */
-export function compileSystem(source: SystemFileSource, document: SystemDocument, base: System | undefined): System {
+export function compileSystem(
+  source: SystemFileSource,
+  document: SystemDocument,
+  base: System | undefined,
+  sections: readonly SystemSection[],
+): System {
   if (base === undefined && document.operations === undefined)
     source.report({ path: [], message: '"operations" is missing', expected: 'operations, or "extends"' });
   const { definitions, meanings } = applyMeanings(source, document, base);
@@ -37,10 +38,10 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
   const operationNames = Object.keys({ ...base?.operations, ...definitions });
   const own = compileOperations({ source, hasAccounts, operationNames }, definitions, listInherited(document, base));
   const operations = { ...base?.operations, ...own.operations };
-  declareUsers(source, document, definitions, operations);
-  const spec = compileSpec(source, document, base?.spec, own.messages);
+  const spec = compileSpec(source, document, base?.spec, own.messages, sections);
   if (meanings !== undefined) spec.meanings = meanings;
-  if (document.members !== undefined) declarePrintedEvents(source, document.members, spec);
+  const draft = { source, document, base, definitions, operations, spec };
+  for (const section of sections) section.declare?.(draft);
   linkSections(source, document, spec, Object.keys(operations));
   validateFieldRenames(source, document, spec);
   renameRequiredFields(document, spec);
@@ -72,18 +73,18 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
   const finalRead =
     compileBalancesRead(source, { ...document, operations: definitions }, operations) ??
     compileFinalRead(source, document, operations, { ...spec, ...checks, checks: others });
-  const requests = compileRequests(source, document, definitions, operationNames);
-  const limits = fitLimitsToRequests(source, document.limits, requests);
-  const cluster = compileMembers(source, document, spec, configuration.configSchema, base, requests);
+  const added = mergeFields(sections.map((section) => section.compile(draft, configuration.configSchema)));
   const inherited = base && withWeights(base, definitions);
   return defineSystem({
     ...inherited,
     ...configuration,
-    ...cluster,
-    ...compileVariedSettings(source, document, { ...inherited, ...configuration, ...cluster }),
+    ...(document.limits && { limits: document.limits }),
+    ...(base && !scenarios && { inheritsScenariosOf: base.name }),
+    ...added,
+    ...compileVariedSettings(source, document, { ...inherited, ...configuration, ...added }),
     name: document.name,
     says: document.description ?? base?.says ?? document.name,
-    spec: { ...spec, ...checks, ...compileCompare(source, document, operationNames) },
+    spec: { ...spec, ...checks, ...added.spec },
     operations,
     defaultMix,
     checkers,
@@ -97,15 +98,16 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
       peers: undefined,
     }),
     ...(document.session !== undefined && { movesClients: true }),
-    ...(limits && { limits }),
     ...(scenarios && { scenarios }),
-    // The faults of the reference scenarios would hit only the adapters of an outside system, and are too short for real servers.
-    ...(base && !scenarios && !document.outside && !document.members && { inheritsScenariosOf: base.name }),
-    ...(document.outside && { outside: { ...document.outside, folder } }),
     ...(finalRead && { finalRead }),
     ...(setup && { setup }),
     ...(document.given && { given: document.given }),
   });
+}
+
+function mergeFields(parts: readonly CompiledFields[]): CompiledFields {
+  const merge = (key: 'spec' | 'plans') => Object.assign({}, ...parts.map((part) => part[key]));
+  return Object.assign({}, ...parts, { spec: merge('spec'), plans: merge('plans') });
 }
 
 type Definitions = Record<string, OperationDefinition>;
@@ -191,13 +193,15 @@ function compileSpec(
   document: SystemDocument,
   base: SystemSpec | undefined,
   clientMessages: SystemSpec['messages'],
+  added: readonly SystemSection[],
 ): SystemSpec {
+  const located = added.flatMap(({ keys }) => keys.flatMap(({ name, isLocated }) => (isLocated ? name : [])));
   const sections = SPEC_SECTIONS.filter((name) => document[name] !== undefined).map((name) => [name, document[name]]);
   const paths = [
     ...sections.map(([name]) => [name as string]),
     ...Object.keys(document.operations ?? {}).map((name) => ['operations', name]),
-    ...(['setup', 'finalRead', 'members', 'adapter', 'session'] as const).flatMap((key) =>
-      document[key] === undefined ? [] : [[key]],
+    ...['setup', 'finalRead', ...located, 'session'].flatMap((key) =>
+      Object(document)[key] === undefined ? [] : [[key]],
     ),
   ];
   const replyPlaces = Object.entries(document.operations ?? {}).flatMap(([name, one]) =>
@@ -249,8 +253,8 @@ function compileSpec(
         message: `Touchstone itself defines the event "${kind}"`,
         expected: 'another name',
       });
-    // A member's events are not published, so their kinds have no syntax.
-    if (document.members === undefined && !KIND_PATTERN.test(kind))
+    // A server's events are not published, so their kinds have no syntax.
+    if (document.servers === undefined && !KIND_PATTERN.test(kind))
       source.report({
         path: ['events', Array.isArray(events) ? i : kind],
         key: true,

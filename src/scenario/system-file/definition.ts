@@ -1,11 +1,9 @@
 import type { CustomChecker } from '../../../checkers/core/custom-checker.js';
 import type { AnyRules } from '../../../checkers/core/rules/types.js';
 import type { GivenList, RequestList, System } from '../../banks/system/system.js';
-import type { MembersSection } from '../../features/clusters/adapter/api/members.js';
 import type { ErrorRow } from '../../history/error-table.js';
 import type { FaultModel, SystemSpec } from '../../history/header.js';
 import type { OutcomeWord, Rename } from '../../history/meaning-spec.js';
-import type { CompareSettings } from '../../history/trial-events.js';
 import type { Body } from '../../hosts/node-api/message.js';
 import type { ClientProgram, SessionMemory } from '../../run/clients/operation.js';
 
@@ -45,42 +43,36 @@ export interface SystemDocument extends Pick<SystemSpec, (typeof SPEC_SECTIONS)[
   finalRead?: string | string[];
   setup?: RequestList | System['setup'];
   given?: GivenList;
-  requests?: RequestSettings;
-  compare?: boolean | CompareSettings;
   messages?: 'open' | Record<string, MessageDefinition | null>;
   events?: string[] | Record<string, MessageDefinition | null>;
   tolerates?: Partial<FaultModel>;
   limits?: System['limits'];
   checks?: (string | Record<string, Fields> | CustomChecker | AnyRules)[];
   scenarios?: string;
-  outside?: System['outside'];
-  members?: MembersSection;
-  /** The path of a module that exports an `Adapter`. */
-  adapter?: string;
+  /** No file has this key. A section sets it if the nodes are servers, which know nothing of Touchstone's protocol. */
+  servers?: { printed: PrintedEvent[] };
 }
 
-/** How operations with `http` or `nats` are sent. See docs/reference/requests.md. */
-export interface RequestSettings {
-  headers?: Record<string, string | number | boolean | null>;
-  retries?: number;
-  timeout?: string;
-  form?: boolean;
-  envelope?: 'nestjs' | 'none';
+/** An event that a server reports by printing a line. */
+export interface PrintedEvent {
+  kind: string;
+  fields: string[];
 }
 
-export interface OperationDefinition extends RequestSettings {
+/** What the compiler must know about a request that a section builds from a template. */
+export interface RequestTemplate {
+  /** The names under which the arguments are sent. It replaces the operation's own `rename`. */
+  rename: Rename;
+  placeholders: string[];
+  /** Whether it fixes the fields of the request. */
+  hasBody: boolean;
+  isRead: boolean;
+}
+
+export interface OperationDefinition {
   description?: string;
   /** The operation of the checks' vocabulary that this one is. The default is its own name. */
   means?: string;
-  /** A method and a path, such as `DELETE /bookings/{id}`. */
-  http?: string;
-  /** A subject, or a message pattern of NestJS. */
-  nats?: string | Fields;
-  body?: unknown;
-  /** The user whose session the request has, or several. */
-  user?: string | string[];
-  group?: string;
-  port?: string;
   /** A generator for each argument, or a function that returns all arguments. */
   args?: Fields | ((context: ArgumentContext) => Fields);
   weight?: number;
@@ -97,6 +89,8 @@ export interface OperationDefinition extends RequestSettings {
   /** Converts the fields of a reply to the result that is recorded. */
   result?(reply: Fields, context: { memory: SessionMemory }): Fields;
   program?: ClientProgram['program'];
+  /** No file has this key. A section sets it. */
+  template?: RequestTemplate;
 }
 
 /** A message between nodes, or a local event. */

@@ -10,7 +10,7 @@ export function describeSubjectEvidence(checker: string, { delivery }: SystemSpe
 }
 
 /** Validates the section `delivery`. In `spec`, each of its subjects becomes a message type. */
-export function linkDelivery(source: SystemFileSource, { delivery, members }: SystemDocument, spec: SystemSpec): void {
+export function linkDelivery(source: SystemFileSource, { delivery, servers }: SystemDocument, spec: SystemSpec): void {
   if (delivery === undefined) return;
   const { messages = [], subjects, deliver, id } = delivery;
   const report = (message: string, expected: string) => source.report({ path: ['delivery'], message, expected });
@@ -18,7 +18,7 @@ export function linkDelivery(source: SystemFileSource, { delivery, members }: Sy
     if (messages.length === 0) report('"messages" is missing', 'message types, or NATS subjects under "subjects"');
     return;
   }
-  if (members === undefined) report('only the subjects of members are read', 'message types under "messages"');
+  if (servers === undefined) report('only the subjects of members are read', 'message types under "messages"');
   if (deliver === undefined || id === undefined)
     report(
       '"subjects" needs "deliver" and "id", because the traffic does not show when a message is handled',

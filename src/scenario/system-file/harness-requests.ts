@@ -1,9 +1,7 @@
 import { operationsReadBy } from '../../../checkers/analysis/operation-fields.js';
 import { CHECKERS } from '../../../checkers/registry.js';
+import { distinctKeys, hasAllElements, isPossibleSum } from '../../banks/system/final-reads.js';
 import type { EndedOperation, SetupRequest, System } from '../../banks/system/system.js';
-import { isPossibleSum } from '../../banks/system/final-reads.js';
-import { distinctKeys } from '../../banks/system/final-reads.js';
-import { hasAllElements } from '../../banks/system/final-reads.js';
 import type { SystemSpec } from '../../history/header.js';
 import { meaningOf } from '../../history/meaning.js';
 import { sourceOfReference } from '../../history/references.js';

@@ -1,7 +1,5 @@
 import { operationsReadBy } from '../../../checkers/analysis/operation-fields.js';
 import type { System } from '../../banks/system/system.js';
-import { listRequestPlaceholders } from '../../features/clusters/adapter/api/requests.js';
-import { declaresRequest } from '../../features/clusters/definition/requests.js';
 import type { SystemSpec } from '../../history/header.js';
 import { isMoneyOperation, SESSION_CHECKS, vocabularyEntryOf } from '../../history/meaning.js';
 import type { Meanings, OperationMeaning, Rename } from '../../history/meaning-spec.js';
@@ -124,7 +122,7 @@ function describeMeaning(name: string, definition: OperationDefinition, means: s
   const entry = vocabularyEntryOf(means ?? '');
   const movesMoney = entry?.state === 'money' && !entry.readOnly;
   const results = definition.results ?? (movesMoney ? {} : undefined);
-  const isService = declaresRequest(definition) && (means ?? rename ?? results) !== undefined;
+  const isService = definition.template !== undefined && (means ?? rename ?? results) !== undefined;
   const meaning: OperationMeaning = {
     ...(definition.means !== undefined && { means: definition.means }),
     ...(rename && { rename }),
@@ -147,7 +145,7 @@ function completeDefinition(
   // `isUpdate` recognizes the other reads by their names.
   const statesReadOnly = readOnly !== undefined && (isDeclared || means === 'balances');
   const completed = { ...definition, ...(statesReadOnly && { readOnly }) };
-  if (isDeclared && Object.hasOwn(REPLIES, means) && !declaresRequest(definition) && !result && !program)
+  if (isDeclared && Object.hasOwn(REPLIES, means) && !definition.template && !result && !program)
     completed.reply = mergeFieldSchemas(renameSchemaFields(REPLIES[means]!, rename, 'own'), reply);
   if (typeof args === 'function') return completed;
   const isInherited = Object.hasOwn(scope.base?.operations ?? {}, name);
@@ -178,14 +176,13 @@ function listSuppliedArguments(scope: MeaningScope, name: string, definition: Op
     // A node that has its own account needs no argument to find it.
     if (argument === 'account' && document.accounts?.perNode !== undefined) return mentions(definition, argument);
     // A request with a template has only the fields that its service knows.
-    if (argument === 'tx') return definition.body === undefined || mentions(definition, 'tx');
+    if (argument === 'tx') return !definition.template?.hasBody || mentions(definition, 'tx');
     return inherited === undefined || definition.means !== undefined || argument in inherited;
   });
 }
 
-function mentions({ args = {}, rename = {}, http, nats, headers, body }: OperationDefinition, argument: string) {
-  const placeholders = listRequestPlaceholders([http, nats, headers, body]);
-  return argument in args || argument in rename || placeholders.includes(argument);
+function mentions({ args = {}, rename = {}, template }: OperationDefinition, argument: string) {
+  return argument in args || argument in rename || template?.placeholders.includes(argument) === true;
 }
 
 const mentionsKey = (definition: OperationDefinition) => mentions(definition, 'key');

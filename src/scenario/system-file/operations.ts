@@ -1,4 +1,3 @@
-import { declaresRequest, serviceRenameOf } from '../../features/clusters/definition/requests.js';
 import { HTTP_STATUS } from '../../history/event.js';
 import type { MessageSpec } from '../../history/header.js';
 import { sourceOfReference } from '../../history/references.js';
@@ -51,8 +50,8 @@ export function compileOperations(
       operations[name] = adjustInherited(parent, definition, draw);
       continue;
     }
-    const { description: says = `send a ${name} request`, reply = {}, program, http } = definition;
-    const { readOnly = /^(GET|HEAD) /.test(http ?? '') || undefined } = definition;
+    const { description: says = `send a ${name} request`, reply = {}, program, template } = definition;
+    const { readOnly = template?.isRead || undefined } = definition;
     const [request, replyType] = messageTypesOf(name, definition);
     const reserved = [request, replyType].find((type) => RESERVED_TYPES.includes(type));
     const report = (message: string, expected: string) =>
@@ -108,18 +107,7 @@ function listOtherRequests(
 }
 
 /** The keys that say how an operation is sent, and what its reply looks like. */
-const EXCHANGE_KEYS = [
-  'means',
-  'request',
-  'replyType',
-  'reply',
-  'rename',
-  'results',
-  'result',
-  'program',
-  'http',
-  'nats',
-];
+const EXCHANGE_KEYS = ['means', 'request', 'replyType', 'reply', 'rename', 'results', 'result', 'program', 'template'];
 
 /** Whether an operation of the extended system is still sent as that system sends it. */
 export function keepsExchange(definition: OperationDefinition, parent: ClientOperation): boolean {
@@ -177,7 +165,7 @@ function messageTypesOf(name: string, { request, replyType }: OperationDefinitio
 
 function compileArguments(scope: GeneratorScope, name: string, definition: OperationDefinition) {
   const { args = {} } = definition;
-  const reserved = RESERVED_ARGUMENTS.filter((key) => key !== 'type' || !declaresRequest(definition));
+  const reserved = RESERVED_ARGUMENTS.filter((key) => key !== 'type' || !definition.template);
   const path = ['operations', name, 'args'];
   const references: string[] = [];
   if (typeof args === 'function') {
@@ -193,7 +181,7 @@ function compileArguments(scope: GeneratorScope, name: string, definition: Opera
       path: [...path, key],
       key: true,
       message: `an argument cannot be named "${key}", because Touchstone sets that field`,
-      expected: declaresRequest(definition) ? `another name, and body: {${key}: "{NAME}"}` : 'another name',
+      expected: definition.template ? `another name, and body: {${key}: "{NAME}"}` : 'another name',
     });
   const txNames = entries.filter(([, raw]) => raw === 'tx').map(([key]) => key);
   const generators = entries
@@ -228,7 +216,7 @@ function compileExchange(
   implied: ImpliedArguments,
 ): Exchange {
   const [type, replyType] = messageTypesOf(name, definition);
-  const rename = declaresRequest(definition) ? serviceRenameOf(definition) : definition.rename;
+  const rename = definition.template?.rename ?? definition.rename;
   const buildRequest =
     typeof definition.request === 'function'
       ? guardUserFunction(file, `operations.${name}.request`, definition.request, MESSAGE_BODY)

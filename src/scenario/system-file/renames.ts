@@ -1,5 +1,4 @@
 import { operationsReadBy } from '../../../checkers/analysis/operation-fields.js';
-import { declaresRequest } from '../../features/clusters/definition/requests.js';
 import type { SystemSpec } from '../../history/header.js';
 import { vocabularyEntryOf } from '../../history/meaning.js';
 import { suggestionField } from '../validate/unknown-name.js';
@@ -74,7 +73,7 @@ function validateSentNames(source: SystemFileSource, name: string, definition: O
       source.report({ path: ['operations', name, 'rename', argument], message, expected: 'another name' });
     const other = Object.keys(args).find((one) => one !== argument && `${sent}.`.startsWith(`${sentNameOf(one)}.`));
     if (other !== undefined) return report(`"${argument}" and "${other}" would both be sent as "${sentNameOf(other)}"`);
-    if (ENVELOPE_FIELDS.includes(sent) && !(sent === 'type' && declaresRequest(definition)))
+    if (ENVELOPE_FIELDS.includes(sent) && !(sent === 'type' && definition.template))
       report(`Touchstone sets the field "${sent}"`);
   }
 }

@@ -1,22 +1,26 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { MEMBERS_SCHEMA } from '../../features/clusters/definition/members-schema.js';
-import { REQUEST_PROPERTIES, REQUEST_SETTINGS_SCHEMA } from '../../features/clusters/definition/request-schema.js';
-import { OUTSIDE_SCHEMA } from '../../features/clusters/outside/schema.js';
-import { COMPARE_SCHEMA } from '../../features/services/definition/compare.js';
 import { DECLARED_CLASSES } from '../../history/error-table.js';
 import { VOCABULARY } from '../../history/meaning.js';
 import { OUTCOME_WORDS } from '../../history/meaning-spec.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import type { CompleteRegistries } from '../registries.js';
 import { checkOptionsSchema } from '../schema/checks.js';
-import { type GrammarSchema, listSchema, recordSchema, SCHEMA_DEFINITIONS, schemaRef } from '../schema/definitions.js';
+import {
+  type GrammarSchema,
+  listSchema,
+  recordSchema,
+  SCHEMA_DEFINITIONS,
+  schemaRef,
+  withAddedKeys,
+} from '../schema/definitions.js';
 import { limitsSchema } from '../schema/network.js';
 import { INHERIT_ENV_SCHEMA } from '../schema/nodes.js';
-import { GIVEN_SCHEMA, REQUEST_LIST_SCHEMA, usersSchema } from '../schema/steps.js';
+import { GIVEN_SCHEMA, REQUEST_LIST_SCHEMA } from '../schema/steps.js';
 import { toleratesSchema } from '../schema/tolerates.js';
 import { SPEC_SECTIONS } from './definition.js';
 import { generatorSchema } from './generator-schema.js';
+import { SYSTEM_SECTIONS } from './section.js';
 
 type Registries = Pick<CompleteRegistries, 'checkers' | 'systems'>;
 
@@ -106,10 +110,9 @@ function operationSchema(generator: GrammarSchema): GrammarSchema {
     ),
     errors: errorsSchema('Rows of `errors` for this operation, as in `{20: {value: null}}`.'),
     errorsIn: errorFieldsSchema('Further fields of `errorsIn` for this operation. With `[]`, it has none.'),
-    user: usersSchema('The user whose cookies and results of `given` it has. With a list, two users also race.'),
-    ...REQUEST_PROPERTIES,
   };
-  return orEmpty(recordSchema(properties, []));
+  const added = Object.values(SYSTEM_SECTIONS).flatMap(({ operationKeys = [] }) => operationKeys);
+  return orEmpty(recordSchema(withAddedKeys(properties, added), []));
 }
 
 /** Distinguishes the path of a user's checker from the name of a built-in one. */
@@ -253,8 +256,6 @@ export function systemFileSchema(registries: Registries, generator: GrammarSchem
         'The requests that run once, in order and without faults, before each derived or generated scenario, each as OPERATION or {OPERATION: ARGUMENTS}.',
       ...GIVEN_SCHEMA,
     },
-    requests: REQUEST_SETTINGS_SCHEMA,
-    compare: COMPARE_SCHEMA,
     errors: errorsSchema(
       'What the errors of all operations mean, by code, HTTP status or contained text, as in `{sold out: refused}`.',
     ),
@@ -279,9 +280,6 @@ export function systemFileSchema(registries: Registries, generator: GrammarSchem
     tolerates: TOLERATES_SCHEMA,
     limits: SYSTEM_LIMITS_SCHEMA,
     checks: checksSchema(registries),
-    members: MEMBERS_SCHEMA,
-    adapter: text('The JavaScript or TypeScript module that connects clients to the members, relative to this file.'),
-    outside: OUTSIDE_SCHEMA,
     scenarios: {
       ...text('The folder of the scenarios that `conform` runs, relative to this file.'),
       default: 'scenarios',
@@ -293,7 +291,8 @@ export function systemFileSchema(registries: Registries, generator: GrammarSchem
     examples: ['x-NAME'],
     description: 'Ignored. Use such keys to define YAML anchors.',
   };
-  return { ...recordSchema(properties, ['name']), patternProperties: { '^x-': extension } };
+  const added = Object.values(SYSTEM_SECTIONS).flatMap(({ keys }) => keys);
+  return { ...recordSchema(withAddedKeys(properties, added), ['name']), patternProperties: { '^x-': extension } };
 }
 
 /** Returns the content of specs/system.schema.json, which editors use for completion and validation. */

@@ -40,7 +40,7 @@ export function linkSections(
     for (const { name, path } of listSectionNames(document, noun)) {
       const isOpenMessage = noun === 'message' && spec.open && !spec.listsAllMessages && path[1] !== 'begin';
       if (isOpenMessage || requireKnownName(source, noun, name, known[noun], path))
-        requireFields(spec, noun, name, path, document.members !== undefined);
+        requireFields(spec, noun, name, path, document.servers !== undefined);
     }
   }
   for (const name of Object.keys(document.changes ?? {}))

@@ -6,8 +6,8 @@ import type { History } from '../../../history/history.js';
 import { maskDocument, rememberHistorySecrets } from '../../../history/output-masking.js';
 import { isWirePattern, listFaultPatterns, type MessagePattern } from '../../../run/faults/fault.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import { isDrivenBySection } from '../../../scenario/section.js';
 import { withErrorPath } from '../../../support/error-path.js';
-import { trialsOf } from '../../services/definition/trials.js';
 import { membersOf } from '../members/section.js';
 import { serializeTraffic, TRAFFIC_FILE } from '../traffic/traffic-file.js';
 import { createTrafficCapture, type TrafficCapture } from './traffic-capture.js';
@@ -22,13 +22,13 @@ export function needsDecodedTraffic(scenario: Scenario): boolean {
   if (membersOf(scenario) === undefined) return false;
   if (scenario.definition?.spec.delivery?.subjects !== undefined || tracksBackgroundWork(scenario)) return true;
   if (mayLoseRequests(scenario)) return true;
-  return (scenario.live ?? trialsOf(scenario)) !== undefined || listWirePatterns(scenario).length > 0;
+  return scenario.live !== undefined || isDrivenBySection(scenario) || listWirePatterns(scenario).length > 0;
 }
 
 /** Trials and live runs add their faults later. */
 export function mayLoseRequests(scenario: Scenario): boolean {
   if (scenario.faults.some(({ fault }) => fault === 'lose-request')) return true;
-  return (scenario.live ?? trialsOf(scenario)) !== undefined;
+  return scenario.live !== undefined || isDrivenBySection(scenario);
 }
 
 /** A cluster without further groups has neither workers nor a broker, so it is spared the decoding. */

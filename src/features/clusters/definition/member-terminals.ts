@@ -4,9 +4,9 @@ import { INVARIANT_KINDS, NODE_KINDS } from '../../../history/event.js';
 import type { SystemSpec } from '../../../history/header.js';
 import { MEMBER_MESSAGE_KINDS } from '../../../history/member-messages.js';
 import type { SystemFileSource } from '../../../scenario/system-file/source.js';
+import { compilePrintPattern } from '../../../support/print-pattern.js';
 import { listMemberGroups, type MembersSection, mapMemberGroups } from '../adapter/api/members.js';
 import { listPatternFields, listPrintPatterns } from '../adapter/api/prints.js';
-import { compilePrintPattern } from '../../../support/print-pattern.js';
 
 const BUILT_IN_KINDS = [...MEMBER_MESSAGE_KINDS, ...INVARIANT_KINDS, 'lead', 'resign'];
 

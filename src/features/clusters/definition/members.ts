@@ -4,7 +4,6 @@ import type { SearchSetup, System } from '../../../banks/system/system.js';
 import type { SystemSpec } from '../../../history/header.js';
 import { traitsOf } from '../../../history/traits.js';
 import type { GrammarSchema } from '../../../scenario/schema/definitions.js';
-import type { SystemDocument } from '../../../scenario/system-file/definition.js';
 import type { SystemFileSource } from '../../../scenario/system-file/source.js';
 import type { FieldPath } from '../../../scenario/validate/field-error.js';
 import { suggestionField } from '../../../scenario/validate/unknown-name.js';
@@ -28,6 +27,7 @@ import {
 } from '../adapter/api/members.js';
 import { parseSettingReference } from '../adapter/api/upgrade.js';
 import { MEMBER_YEARS, resolveMemberDate } from '../members/member-date.js';
+import type { ClusterDocument } from './document.js';
 import { compileShards, validateGroupNames, validateHostNames, validateStartOrder } from './member-layout.js';
 import { typesAtConsole, withTerminals } from './member-terminals.js';
 
@@ -42,7 +42,7 @@ const LEADER_EVENTS = {
  */
 export function compileMembers(
   source: SystemFileSource,
-  document: SystemDocument,
+  document: ClusterDocument,
   spec: SystemSpec,
   configSchema: object,
   base: System | undefined,

@@ -6,7 +6,6 @@ import { isSecretField } from '../../../history/secret-fields.js';
 import { parseDuration } from '../../../hosts/node-api/duration.js';
 import { resolveDuration } from '../../../scenario/resolve/durations.js';
 import { listGivenRequests } from '../../../scenario/resolve/references.js';
-import type { OperationDefinition, RequestSettings, SystemDocument } from '../../../scenario/system-file/definition.js';
 import { requireKnownName } from '../../../scenario/system-file/sections.js';
 import { isPlainMap, type SystemFileSource } from '../../../scenario/system-file/source.js';
 import type { FieldPath } from '../../../scenario/validate/field-error.js';
@@ -23,6 +22,7 @@ import {
   TYPE_ARGUMENT,
   USER_PLACEHOLDER,
 } from '../adapter/api/requests.js';
+import type { ClusterDocument, ClusterOperationDefinition, RequestSettings } from './document.js';
 import { REQUEST_PROPERTIES } from './request-schema.js';
 import {
   correctHttpLine,
@@ -44,17 +44,17 @@ const USUAL_TIMEOUT_MS = 2000;
 
 interface Scope {
   source: SystemFileSource;
-  document: SystemDocument;
+  document: ClusterDocument;
   /** Of the operation, or of `requests`. */
   path: FieldPath;
   /** Undefined if a function generates the arguments. */
   argumentNames: string[] | undefined;
 }
 
-export const declaresRequest = ({ http, nats }: OperationDefinition): boolean => (http ?? nats) !== undefined;
+const declaresRequest = ({ http, nats }: ClusterOperationDefinition): boolean => (http ?? nats) !== undefined;
 
 /** Returns the names under which the adapter gets the arguments. One that a placeholder names keeps that name. */
-export function serviceRenameOf({ rename = {}, http, nats, headers, body }: OperationDefinition): Rename {
+function serviceRenameOf({ rename = {}, http, nats, headers, body }: ClusterOperationDefinition): Rename {
   const placeholders = listRequestPlaceholders([http, nats, headers, body]);
   const ownNames = Object.values(rename);
   const entries = Object.entries(rename).filter(([name]) => !placeholders.includes(name) || ownNames.includes(name));
@@ -62,7 +62,20 @@ export function serviceRenameOf({ rename = {}, http, nats, headers, body }: Oper
   return { type: TYPE_ARGUMENT, ...Object.fromEntries(escaped) };
 }
 
-function listSentArguments(definition: OperationDefinition): string[] {
+/** Returns the operation with what the core's compiler must know about its `http` or `nats`, if it has one. */
+export function withRequestTemplate(definition: ClusterOperationDefinition): ClusterOperationDefinition {
+  if (!declaresRequest(definition)) return definition;
+  const { http, nats, headers, body } = definition;
+  const template = {
+    rename: serviceRenameOf(definition),
+    placeholders: listRequestPlaceholders([http, nats, headers, body]),
+    hasBody: body !== undefined,
+    isRead: /^(GET|HEAD) /.test(http ?? ''),
+  };
+  return { ...definition, template };
+}
+
+function listSentArguments(definition: ClusterOperationDefinition): string[] {
   const rename = serviceRenameOf(definition);
   const names = Object.keys(definition.args ?? {}).map((name) => (Object.hasOwn(rename, name) ? rename[name]! : name));
   return names.map((name) => (name === TYPE_ARGUMENT ? 'type' : name.split('.')[0]!));
@@ -71,11 +84,11 @@ function listSentArguments(definition: OperationDefinition): string[] {
 /** Returns undefined if no operation declares its request. */
 export function compileRequests(
   source: SystemFileSource,
-  document: SystemDocument,
-  definitions: Record<string, OperationDefinition>,
+  document: ClusterDocument,
+  definitions: Record<string, ClusterOperationDefinition>,
   operationNames: readonly string[],
 ): Record<string, DeclaredRequest> | undefined {
-  const scopeOf = (path: FieldPath, users: OperationDefinition[]): Scope => {
+  const scopeOf = (path: FieldPath, users: ClusterOperationDefinition[]): Scope => {
     const areKnown = users.every(({ args }) => typeof args !== 'function');
     const names = new Set(users.flatMap(listSentArguments));
     return { source, document, path, argumentNames: areKnown ? [...names] : undefined };
@@ -114,7 +127,7 @@ function rejectSlip(scope: Scope, keys: FieldPath, slip: RequestSlip | undefined
   if (slip !== undefined) reject(scope, keys, slip.message, slip.expected);
 }
 
-function validateKeys(scope: Scope, definition: OperationDefinition): void {
+function validateKeys(scope: Scope, definition: ClusterOperationDefinition): void {
   const isPresent = (key: string) => Object(definition)[key] !== undefined;
   const kind = ['http', 'nats'].find(isPresent);
   const ofOtherKind = kind === 'http' ? ['nats', 'envelope'] : ['form'];
@@ -128,8 +141,8 @@ function validateKeys(scope: Scope, definition: OperationDefinition): void {
 
 function validateHeaderReferences(
   scope: Scope,
-  { http = '', args = {} }: OperationDefinition,
-  definitions: Record<string, OperationDefinition>,
+  { http = '', args = {} }: ClusterOperationDefinition,
+  definitions: Record<string, ClusterOperationDefinition>,
 ): void {
   const [, path = ''] = http.trim().split(/ +|\?/);
   const pathParts = listRequestPlaceholders(path).slice(findLeadingPlaceholder(path) === undefined ? 0 : 1);
@@ -146,7 +159,7 @@ function validateHeaderReferences(
     }
 }
 
-function compileRequest(scope: Scope, definition: OperationDefinition): DeclaredRequest {
+function compileRequest(scope: Scope, definition: ClusterOperationDefinition): DeclaredRequest {
   const { requests: defaults } = scope.document;
   const { http, nats, body, form, envelope, retries = 0, timeout } = { ...defaults, ...definition };
   const { method, target } = http === undefined ? parseSubject(scope, nats) : parseHttpLine(scope, http);
@@ -195,7 +208,7 @@ function parseHttpLine(scope: Scope, line: string): RequestLine {
 }
 
 /** NestJS subscribes to the JSON of a pattern, with sorted keys. */
-function parseSubject(scope: Scope, nats: OperationDefinition['nats']): RequestLine {
+function parseSubject(scope: Scope, nats: ClusterOperationDefinition['nats']): RequestLine {
   const target = typeof nats === 'string' ? nats : canonicalJson(nats);
   if (!SUBJECT.test(target))
     reject(scope, ['nats'], 'this is not the subject of a request', 'words and dots, without spaces or wildcards');
@@ -268,7 +281,10 @@ function findKeyPlaceholders(scope: Scope, body: unknown): string[] {
   return names;
 }
 
-function chooseDestination(scope: Scope, definition: OperationDefinition): Pick<DeclaredRequest, 'group' | 'port'> {
+function chooseDestination(
+  scope: Scope,
+  definition: ClusterOperationDefinition,
+): Pick<DeclaredRequest, 'group' | 'port'> {
   const { source, path, document } = scope;
   const { http, group, port } = definition;
   const { groups = {} } = document.members!;

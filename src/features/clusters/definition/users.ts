@@ -2,10 +2,10 @@ import { USER_ARGUMENT } from '../../../history/event.js';
 import type { ClientOperation } from '../../../run/clients/operation.js';
 import { listGivenRequests } from '../../../scenario/resolve/references.js';
 import type { GrammarSchema } from '../../../scenario/schema/definitions.js';
-import type { OperationDefinition, SystemDocument } from '../../../scenario/system-file/definition.js';
 import type { SystemFileSource } from '../../../scenario/system-file/source.js';
 import { unknownNameFields } from '../../../scenario/validate/unknown-name.js';
 import { listRequestPlaceholders, USER_PLACEHOLDER } from '../adapter/api/requests.js';
+import type { ClusterDocument, ClusterOperationDefinition } from './document.js';
 
 /**
  * Compiles `user`. A request's user travels as one more argument, which selects a session and is not sent. Histories, shrinking, kept
@@ -13,7 +13,7 @@ import { listRequestPlaceholders, USER_PLACEHOLDER } from '../adapter/api/reques
  */
 
 /** Returns the users that the operations and `given` name. */
-export function listNamedUsers({ operations = {}, given = [] }: SystemDocument): string[] {
+export function listNamedUsers({ operations = {}, given = [] }: ClusterDocument): string[] {
   const ofOperations = Object.values(operations).flatMap((one) => one?.user ?? []);
   return [...new Set([...ofOperations, ...listGivenRequests(given).flatMap(({ user }) => user ?? [])])];
 }
@@ -21,8 +21,8 @@ export function listNamedUsers({ operations = {}, given = [] }: SystemDocument):
 /** Gives each operation its users, and lets a scenario send it as any user of the file. */
 export function declareUsers(
   source: SystemFileSource,
-  document: SystemDocument,
-  definitions: Record<string, OperationDefinition>,
+  document: ClusterDocument,
+  definitions: Record<string, ClusterOperationDefinition>,
   operations: Record<string, ClientOperation>,
 ): void {
   const named = listNamedUsers(document);
@@ -45,8 +45,8 @@ export function declareUsers(
 /** If `given` sets up any users, another name is probably misspelled, unless the request itself says who sends it. */
 function requireSessions(
   source: SystemFileSource,
-  { given = [], requests }: SystemDocument,
-  definitions: Record<string, OperationDefinition>,
+  { given = [], requests }: ClusterDocument,
+  definitions: Record<string, ClusterOperationDefinition>,
   operations: Record<string, ClientOperation>,
 ): void {
   const known = [...new Set(listGivenRequests(given, operations).flatMap(({ user }) => user ?? []))];

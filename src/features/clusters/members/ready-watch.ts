@@ -1,5 +1,5 @@
-import { type Member, type MemberGroupSection, readyPatternOf } from '../adapter/api/members.js';
 import { compilePrintPattern } from '../../../support/print-pattern.js';
+import { type Member, type MemberGroupSection, readyPatternOf } from '../adapter/api/members.js';
 import { hasOwnPort } from './listening-ports.js';
 
 /** How much of an unfinished line is kept, so that a match may span two writes. */

@@ -3,8 +3,8 @@ import { relative, resolve } from 'node:path';
 import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
 import { findUnsupportedFault } from '../../../run/unsupported-faults.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import { isDrivenBySection } from '../../../scenario/section.js';
 import { quoteForSh } from '../../../support/quote-for-sh.js';
-import { trialsOf } from '../../services/definition/trials.js';
 import { whyNoSimulator } from '../../simulators/native/availability.js';
 import { whyOnlySimulated } from '../members/requirements.js';
 import { membersOf } from '../members/section.js';
@@ -31,7 +31,7 @@ export function ensureMembersSimulable(scenario: Scenario): void {
 /** Returns the note for a real-time run of a scenario that asks for the simulator. */
 export function noteRealTimeRun(scenario: Scenario): string[] {
   const { host } = scenario;
-  const trials = trialsOf(scenario);
+  const trials = isDrivenBySection(scenario);
   if (host !== 'sim') return [];
   const meaning = trials
     ? 'Its trials aim at the same steps'

@@ -1,6 +1,6 @@
 import { aimsAtWire, type PlannedFault } from '../../../run/faults/fault.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { trialsOf } from '../../services/definition/trials.js';
+import { isDrivenBySection } from '../../../scenario/section.js';
 import { whyNotOnLoopback } from '../adapter/api/member-ports.js';
 import { listWirePatterns } from '../capture/run-tap.js';
 import { losesMemberMessages } from '../faults/lose-reply.js';
@@ -38,8 +38,7 @@ export function occupiesFixedPorts(scenario: ProxyNeeds): boolean {
 
 export function needsProxies(scenario: ProxyNeeds): boolean {
   const { faults } = scenario;
-  const trials = trialsOf(scenario);
-  return trials !== undefined || listWirePatterns(scenario).length > 0 || faults.some(actsOnTraffic);
+  return isDrivenBySection(scenario) || listWirePatterns(scenario).length > 0 || faults.some(actsOnTraffic);
 }
 
 export function actsOnTraffic(fault: PlannedFault): boolean {

@@ -1,7 +1,7 @@
 import { createPacketLimit } from '../../../run/flood/packet-limit.js';
 import { isPhaseBefore } from '../../../run/runner/phase.js';
 import type { RunContext } from '../../../run/runner/run-context.js';
-import { trialsOf } from '../../services/definition/trials.js';
+import { isDrivenBySection } from '../../../scenario/section.js';
 import { ADAPTER_LOAD_TIMEOUT, type AdapterFeatures } from '../adapter/api/adapter-protocol.js';
 import { memberTimeoutOf } from '../adapter/api/members.js';
 import { tracksBackgroundWork } from '../capture/run-tap.js';
@@ -122,7 +122,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
     canAsk: () => hooks.leader,
   });
   const isRealTime = run.host.kind !== 'sim';
-  const watchStart = () => createStartWatch(plan, host, now, isRealTime, trialsOf(run.scenario) !== undefined);
+  const watchStart = () => createStartWatch(plan, host, now, isRealTime, isDrivenBySection(run.scenario));
   let starts = watchStart();
   const wire = createWireWatch();
   const hasNatsRequests = Object.values(plan.requests ?? {}).some(({ method }) => method === undefined);
@@ -304,7 +304,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
     observeMessage(message, hasArrived) {
       if (tracksWork) work.observe(message, hasArrived);
       if (tracksWork && !hasArrived) starts.observe(message);
-      if (trialsOf(run.scenario) && !hasArrived) wire.observe(message);
+      if (isDrivenBySection(run.scenario) && !hasArrived) wire.observe(message);
       const reply = hasNatsRequests && !hasArrived ? captureReply(message) : undefined;
       if (reply !== undefined) run.record({ v: 'run', k: 'member-reply', body: JSON.stringify(reply) });
       const captured = captureMessage(run.header.spec.delivery ?? {}, message, hasArrived);
@@ -336,7 +336,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
       });
       if (host.pollAdapters !== undefined) keepPolling();
       adapter.call(
-        { hook: 'load', ...(trialsOf(run.scenario) && { hasTrials: true }) },
+        { hook: 'load', ...(isDrivenBySection(run.scenario) && { hasTrials: true }) },
         ADAPTER_LOAD_TIMEOUT,
         ({ value, error }) => {
           if (error !== undefined) return run.abort(error);

@@ -3,8 +3,8 @@ import { GIVEN_CLIENT } from '../../../history/event.js';
 import { listReferences, sourceOfReference } from '../../../history/references.js';
 import { isSecretField } from '../../../history/secret-fields.js';
 import { listStepOperations } from '../../../run/expectations.js';
-import { type Scenario } from '../../../scenario/scenario.js';
-import { listTrialRequests, trialsOf } from '../../services/definition/trials.js';
+import type { Scenario } from '../../../scenario/scenario.js';
+import { listSectionRequests } from '../../../scenario/section.js';
 import { headerOfReference, type RequestConventions } from '../adapter/api/requests.js';
 import { membersOf } from '../members/section.js';
 
@@ -25,11 +25,10 @@ export function findRequestConventions(scenario: Scenario): RequestConventions {
 /** Lists the references of the system and the scenario, each with the operation whose result it reads. */
 function listReferencesWithOperations(scenario: Scenario) {
   const { definition, given = [], steps = [] } = scenario;
-  const trials = trialsOf(scenario);
   const requests = [
     ...given.map((request, i) => ({ ...request, as: `${GIVEN_CLIENT}-${i + 1}` })),
     ...steps.flatMap(listStepOperations),
-    ...listTrialRequests(trials),
+    ...listSectionRequests(scenario),
   ];
   const operationByName = new Map(requests.map(({ as, operation }) => [as, operation]));
   const references = [

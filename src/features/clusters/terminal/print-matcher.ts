@@ -2,9 +2,9 @@ import { literalTextOf, type UnmatchedPattern } from '../../../history/member-ou
 import { findFirstMatch, matchWithinLimit, SLOW_PATTERN_ADVICE } from '../../../support/bounded-match.js';
 import { getOrCreate } from '../../../support/collections.js';
 import { truncateText } from '../../../support/format-text.js';
+import { compilePrintPattern } from '../../../support/print-pattern.js';
 import type { Member } from '../adapter/api/members.js';
 import { listPrintPatterns, type PrintPattern, type PrintsSection } from '../adapter/api/prints.js';
-import { compilePrintPattern } from '../../../support/print-pattern.js';
 import type { MemberLine } from '../members/member-host.js';
 import { listLineTexts, type TerminalLine } from './terminal-lines.js';
 

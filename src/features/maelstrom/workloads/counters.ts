@@ -1,6 +1,4 @@
 import { isPossibleSum } from '../../../banks/system/final-reads.js';
-import { findReachableSums } from '../../../../checkers/more/counter/final-values.js';
-import type { EndedOperation } from '../../../banks/system/system.js';
 import { integerIn } from '../../../hosts/node-api/random.js';
 import { defineMaelstromSystem, type MaelstromSystem, rpcOperation } from './define.js';
 
@@ -39,4 +37,3 @@ function defineCounter(
     },
   });
 }
-

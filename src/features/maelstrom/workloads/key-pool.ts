@@ -1,4 +1,3 @@
-import { distinctKeys } from '../../../banks/system/final-reads.js';
 import type { GenerationContext } from '../../../run/clients/operation.js';
 import { generatorState } from './generator-state.js';
 
@@ -22,7 +21,6 @@ export function countSchema(description: string, value: number, maximum: number)
 export function keysInUse(context: GenerationContext): number[] {
   return poolOf(context).slots.map(({ key }) => key);
 }
-
 
 export function drawKey(context: GenerationContext, purpose: string): number {
   return drawSlot(context, purpose).key;

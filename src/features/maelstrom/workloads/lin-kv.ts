@@ -1,3 +1,4 @@
+import { distinctKeys } from '../../../banks/system/final-reads.js';
 import { integerIn } from '../../../hosts/node-api/random.js';
 import type {
   ClientProgram,
@@ -7,7 +8,6 @@ import type {
 } from '../../../run/clients/operation.js';
 import { defineMaelstromSystem, rpcOperation } from './define.js';
 import { generatorState, nextInSequence } from './generator-state.js';
-import { distinctKeys } from '../../../banks/system/final-reads.js';
 
 const KEY_DOES_NOT_EXIST = 20;
 const MAX_VALUE = 4;

@@ -1,5 +1,5 @@
 import { hasAllElements, serializeElements } from '../../../banks/system/final-reads.js';
-import type { EndedOperation, FinalRead } from '../../../banks/system/system.js';
+import type { FinalRead } from '../../../banks/system/system.js';
 import type { PromiseSpec } from '../../../history/header.js';
 import type { SingleRequestOperation } from '../../../run/clients/operation.js';
 import { closedObjectSchema, defineMaelstromSystem, type MaelstromRpc, rpcOperation } from './define.js';
@@ -83,8 +83,6 @@ function finalSetRead(field: string): FinalRead {
     isComplete: (result, ended) => hasAllElements(result[field], ended),
   };
 }
-
-
 
 function setProperty(says: string, add: string): PromiseSpec {
   return {

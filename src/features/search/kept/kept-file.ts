@@ -10,9 +10,9 @@ import { openScenario } from '../../../run/open-scenario.js';
 import { isSystemCommand, systemReference } from '../../../run/open-system.js';
 import type { PlannedNode, Scenario } from '../../../scenario/scenario.js';
 import { ScenarioError } from '../../../scenario/scenario-error.js';
+import { isDrivenBySection } from '../../../scenario/section.js';
 import { formatScenarioYaml, type ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { writeNewFile } from '../../../support/write-new-file.js';
-import { trialsOf } from '../../services/definition/trials.js';
 import { nodesToDocument } from '../shrink/candidate.js';
 import { slugOfFinding, wrapComment } from '../shrink/scenario-file.js';
 import { type KeptPlan, keptOf } from './section.js';
@@ -53,7 +53,7 @@ export function openKeptFailures(searched: Scenario, folder: string): (Scenario 
       const file = join(folder, name);
       try {
         const other = openScenario(file);
-        if (trialsOf(other) !== undefined) return [{ file, problem: 'it has trials, which a search does not run' }];
+        if (isDrivenBySection(other)) return [{ file, problem: 'it has trials, which a search does not run' }];
         if (keptOf(other) === undefined) return [];
         const isAlike =
           other.definition === searched.definition && isDeepStrictEqual(programsOf(other), programsOf(searched));

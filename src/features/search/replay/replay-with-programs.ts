@@ -29,10 +29,10 @@ import { isSystemCommand } from '../../../run/open-system.js';
 import { needsRecordedCommands } from '../../../run/unsupported-faults.js';
 import { listInheritedNames, withClientCommand, withNodeCommand } from '../../../scenario/overrides.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import { isDrivenBySection } from '../../../scenario/section.js';
 import { joinWithAnd } from '../../../support/format-text.js';
 import { whyConfigUntrusted } from '../../clusters/supervision/foreign-config.js';
 import { programOf } from '../../courses/program/section.js';
-import { trialsOf } from '../../services/definition/trials.js';
 import { compareEvents, type ReplayResult } from './replay.js';
 
 /** A history to replay. */
@@ -104,7 +104,7 @@ export async function replayWithPrograms(
   const isSame = isSameProgram(was, is);
   const hasDiverged = comparison?.difference !== undefined;
   // Trials try the same races and faults in every release. Any other scenario of another release has lost its schedule.
-  const hasOtherSchedule = !areBothSimulated || (comparesVerdicts && trialsOf(scenario) === undefined);
+  const hasOtherSchedule = !areBothSimulated || (comparesVerdicts && !isDrivenBySection(scenario));
   // With another schedule, or one that the same program has left, a bug that does not show may just have been lucky.
   const mayBeLuck = hasOtherSchedule || ((hasDiverged || comparesVerdicts) && (isSame || withheld.length > 0));
   const isInconclusive = mayBeLuck && (before.length > 0 || recorded.hasUnmetExpectation) && !isRecurring;

@@ -9,7 +9,7 @@ import { UsageError, unknownValueError } from '../../../app/usage-error.js';
 import { searchHostOf } from '../../../run/host-traits.js';
 import { ownCheckersOf } from '../../../run/open-system.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { trialsOf } from '../../services/definition/trials.js';
+import { isDrivenBySection } from '../../../scenario/section.js';
 
 /** Applies the request to a scenario, and chooses its host. Throws UsageError or ScenarioError. */
 export function planExploration(
@@ -18,7 +18,7 @@ export function planExploration(
   context: AppContext,
   isRemote = false,
 ): PlannedRun {
-  if (trialsOf(scenario) !== undefined)
+  if (isDrivenBySection(scenario))
     throw new UsageError(
       (nameOf) =>
         `${scenario.file} has trials, which choose their own schedules and faults, so it cannot be explored or shrunk. Use "run", or "conform" with ${nameOf('--seeds')}.`,

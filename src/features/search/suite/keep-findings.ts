@@ -14,9 +14,9 @@ import type { ExcuseTest } from '../../../report/ci/junit.js';
 import { openScenario } from '../../../run/open-scenario.js';
 import { withSeed } from '../../../scenario/overrides.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import { isDrivenBySection } from '../../../scenario/section.js';
 import { slugify } from '../../../support/slug.js';
 import { writeNewFile } from '../../../support/write-new-file.js';
-import { trialsOf } from '../../services/definition/trials.js';
 import type { SuiteFinding } from '../../services/report/comparison.js';
 import { chooseRuleToShrink } from '../session/shrink-failures.js';
 import type { ShrunkFile } from '../shrink/scenario-file.js';
@@ -63,7 +63,7 @@ function findScenarioFailure(
       .map(({ checker, violation }) => findingIdOf(checker, violation))
       .filter((id) => !isExcused(report, id));
     const rule = chooseRuleToShrink(scenario, unexcused);
-    if (rule === undefined || trialsOf(scenario) !== undefined) continue;
+    if (rule === undefined || isDrivenBySection(scenario)) continue;
     const alike = failures.filter((run) => run.number === number && listFindingIds(run.report.checks).includes(rule));
     const seeded = alike
       .slice(0, MAX_SHRINK_ATTEMPTS)
@@ -91,7 +91,7 @@ export function keepFailedSteps(
   const failed = runs
     .filter((run) => failsConformance(run, isExcused) && run.report.verdict === 'fail')
     .map(({ number, report }) => withSeed(suite.selected[number - 1]!.scenario, report.seed))
-    .find((one) => one.steps !== undefined && trialsOf(one) === undefined);
+    .find((one) => one.steps !== undefined && !isDrivenBySection(one));
   if (summary.host !== 'sim' && failed !== undefined)
     return `Kept the failed scenario as ${keepFailedScenario(failed, request.saveFailures)}.`;
   const hasKeptFile = shrunk.some((file) => 'path' in file) || Boolean(summary.comparison?.findings.length);

@@ -1,12 +1,14 @@
 import type { SystemSpec } from '../../../history/header.js';
 import { type GrammarSchema, recordSchema } from '../../../scenario/schema/definitions.js';
-import type { SystemDocument } from '../../../scenario/system-file/definition.js';
+import type { SystemSection } from '../../../scenario/system-file/section.js';
 import type { SystemFileSource } from '../../../scenario/system-file/source.js';
+import { withServiceFaults } from '../../clusters/definition/sections.js';
 import { FAULT_PARTNER, listWaiverParts } from '../model/trials.js';
+import type { ServiceDocument } from './document.js';
 
 const names = (description: string): GrammarSchema => ({ description, type: 'array', items: { type: 'string' } });
 
-export const COMPARE_SCHEMA: GrammarSchema = {
+const COMPARE_SCHEMA: GrammarSchema = {
   description:
     'Whether conform compares the service with its own serial runs. By default it does if the file has no other safety check.',
   anyOf: [
@@ -30,13 +32,20 @@ export const COMPARE_SCHEMA: GrammarSchema = {
   ],
 };
 
+export const compareSystemSection: SystemSection<ServiceDocument> = {
+  name: 'compare',
+  keys: [{ name: 'compare', schema: COMPARE_SCHEMA, after: 'requests' }],
+  expand: (_source, document) => (document.compare ? withServiceFaults(document) : document),
+  compile: ({ source, document, operations }) => ({ spec: compileCompare(source, document, Object.keys(operations)) }),
+};
+
 /** A wildcard may stand for several parts. */
 const CALL_PATTERN = /^\S+ [A-Z]+ \/\S*$|\*/;
 
 /** A waiver for an operation that no longer exists is left to the report, like any other that matches nothing. */
-export function compileCompare(
+function compileCompare(
   source: SystemFileSource,
-  { compare, members }: SystemDocument,
+  { compare, members }: ServiceDocument,
   [example]: readonly string[],
 ): Pick<SystemSpec, 'compare'> {
   if (compare === undefined) return {};

@@ -44,6 +44,7 @@ export const trialsSection: Section<ScenarioTrials> = {
   fixed: { checks: ['compare', 'protocol'].map((name) => ({ name, options: {}, named: false })) },
   // The steps prepare the state that each trial starts from.
   defaults: { steps: [] },
+  listRequests: listTrialRequests,
   resolve: (document, known) => (document.isValid(['trials']) ? resolveTrials(document, known) : undefined),
 };
 

@@ -27,4 +27,3 @@ export function listPatternFields({ pattern, fields }: Pick<PrintPattern, 'patte
   const groups = Array.from(pattern.matchAll(/\\.|\(\?P?<(\w+)>/g)).flatMap(([, name]) => name ?? []);
   return [...groups, ...Object.keys(fields)];
 }
-
