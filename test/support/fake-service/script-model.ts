@@ -2,7 +2,7 @@ import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createPilotScenario } from '../../../src/features/search/generate/setups.js';
-import type { OperationScript } from '../../../src/features/services/observe/operation-scripts.js';
+import type { OperationScript } from '../../../src/features/search/scripts/lone-scripts.js';
 import type { TracedRequest } from '../../../src/features/services/observe/request-effects.js';
 import type { ScriptInputs } from '../../../src/features/services/observe/script-inputs.js';
 import type { ServiceModel } from '../../../src/features/services/observe/service-model.js';

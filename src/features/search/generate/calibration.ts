@@ -3,8 +3,8 @@ import { clientOperationsOf, ENDED_OK } from '../../../../checkers/analysis/oper
 import type { SearchSetup } from '../../../banks/system/system.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { membersOf } from '../../clusters/members/section.js';
-import { scriptEachAlone } from '../../services/observe/operation-scripts.js';
 import type { PilotObservation, PilotRuns } from '../explore/pilot-runs.js';
+import { scriptEachAlone } from '../scripts/lone-scripts.js';
 import { toDuration } from './draws.js';
 import { observeMembers } from './member-pilot.js';
 import { createStepScenario } from './pilot.js';

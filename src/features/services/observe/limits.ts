@@ -1,10 +1,10 @@
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import { formatScenarioDuration } from '../../../hosts/node-api/duration.js';
+import { scriptAlone } from '../../search/scripts/lone-scripts.js';
+import { chooseMembers, createScriptWriter } from '../../search/scripts/script-writer.js';
 import { serviceWaitsOf } from '../waits.js';
-import { scriptAlone } from './operation-scripts.js';
 import type { TracedRequest } from './request-effects.js';
 import type { ScriptInputs } from './script-inputs.js';
-import { chooseMembers, createScriptWriter } from './script-writer.js';
 import type { ServiceModel } from './service-model.js';
 
 /**

@@ -4,15 +4,21 @@ import { findReportedError } from '../../../history/error-table.js';
 import { ADAPTER_NAME, GIVEN_CLIENT, userOfArguments } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/exchange.js';
 import { hasSavedStore } from '../../clusters/members/section.js';
+import {
+  isObserved,
+  listScriptedOperations,
+  type OperationScript,
+  scriptAlone,
+} from '../../search/scripts/lone-scripts.js';
+import type { Preparation } from '../../search/scripts/script-context.js';
 import type { OperationProblem, OperationRow, RequestEnding } from '../model/operation-row.js';
 import { listBeforeRequests, omitRoutine } from '../model/routine.js';
 import type { TracedRun } from '../model/traced-run.js';
 import { hasWritten, type WireTrace } from '../model/wire-steps.js';
 import { isVisibleWrite } from '../plan/unseen-writes.js';
-import { isObserved, listScriptedOperations, type OperationScript, scriptAlone } from './operation-scripts.js';
 import { changesReads, type FoundPreparations, type ScriptTrace, type Tracer } from './preparations.js';
 import { readTracedRequest } from './request-effects.js';
-import type { Preparation, ScriptInputs } from './script-inputs.js';
+import type { ScriptInputs } from './script-inputs.js';
 
 /**
  * Builds the rows of the table that `conform` prints first: what each operation has returned and written without

@@ -1,14 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isPlainMap } from '../../../scenario/system-file/source.js';
-import {
-  isOwnOperation,
-  listScriptedOperations,
-  type OperationScript,
-  scriptTrial,
-  type TrialScript,
-} from './operation-scripts.js';
-import type { Preparation, ScriptInputs } from './script-inputs.js';
-import { ALL_DRAWS, chooseMembers, createScriptWriter, findCommonUser } from './script-writer.js';
+import { isOwnOperation, listScriptedOperations, type OperationScript } from '../../search/scripts/lone-scripts.js';
+import type { Preparation } from '../../search/scripts/script-context.js';
+import { ALL_DRAWS, chooseMembers, createScriptWriter, findCommonUser } from '../../search/scripts/script-writer.js';
+import { scriptTrial, type TrialScript } from './operation-scripts.js';
+import type { ScriptInputs } from './script-inputs.js';
 import { BETWEEN_USERS, listRacesBetweenUsers } from './two-users.js';
 
 /**

@@ -6,19 +6,20 @@ import { clipWireText } from '../../../history/secret-fields.js';
 import type { NodeOutput } from '../../../hosts/sim/simulator.js';
 import { groupByKey } from '../../../support/collections.js';
 import { clusterOf } from '../../clusters/adapter/api/members.js';
-import { flattenReply } from '../compare/state/rows.js';
-import { isAdapterRequest } from '../model/conflicts.js';
-import type { WireStep } from '../model/wire-steps.js';
 import {
   isObserved,
   isOwnOperation,
   listScriptedOperations,
   type OperationScript,
   scriptAlone,
-  scriptBetweenReads,
-} from './operation-scripts.js';
+} from '../../search/scripts/lone-scripts.js';
+import type { Preparation } from '../../search/scripts/script-context.js';
+import { flattenReply } from '../compare/state/rows.js';
+import { isAdapterRequest } from '../model/conflicts.js';
+import type { WireStep } from '../model/wire-steps.js';
+import { scriptBetweenReads } from './operation-scripts.js';
 import { REQUEST_EFFECTS, type TracedRequest } from './request-effects.js';
-import type { Preparation, ScriptInputs } from './script-inputs.js';
+import type { ScriptInputs } from './script-inputs.js';
 
 /**
  * Finds a state in which each operation does its work. A preparation is the way to such a state: the updates to send

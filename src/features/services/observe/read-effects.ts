@@ -1,10 +1,11 @@
 import type { TrafficExchange } from '../../../history/exchange.js';
+import { isObserved, listScriptedOperations } from '../../search/scripts/lone-scripts.js';
+import { ALL_DRAWS, chooseMembers, createScriptWriter } from '../../search/scripts/script-writer.js';
 import { flattenReply, listColumnValues } from '../compare/state/rows.js';
 import { areInConflict } from '../model/conflicts.js';
 import { hasWritten, mayWrite } from '../model/wire-steps.js';
-import { isObserved, listAllReads, listScriptedOperations } from './operation-scripts.js';
+import { listAllReads } from './operation-scripts.js';
 import type { ScriptInputs } from './script-inputs.js';
-import { ALL_DRAWS, chooseMembers, createScriptWriter } from './script-writer.js';
 import type { ServiceModel } from './service-model.js';
 
 /**

@@ -1,8 +1,8 @@
 import { getOrCreate } from '../../../support/collections.js';
 import { toDuration } from '../../search/generate/draws.js';
+import type { OperationScript } from '../../search/scripts/lone-scripts.js';
 import type { TracedRun, TraceSettings } from '../model/traced-run.js';
 import type { WireTrace } from '../model/wire-steps.js';
-import type { OperationScript } from './operation-scripts.js';
 import { readTrace } from './read-trace.js';
 
 /**

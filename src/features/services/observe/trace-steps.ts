@@ -2,22 +2,21 @@ import { parseDuration } from '../../../hosts/node-api/duration.js';
 import { ownCheckersOf } from '../../../run/open-system.js';
 import { getOrCreate } from '../../../support/collections.js';
 import { toDuration } from '../../search/generate/draws.js';
+import {
+  isObserved,
+  isOwnOperation,
+  listScriptedOperations,
+  type OperationScript,
+  scriptAlone,
+  scriptEachAlone,
+} from '../../search/scripts/lone-scripts.js';
 import { estimateLagMs } from '../model/lag.js';
 import type { GroupLookup } from '../model/step-address.js';
 import type { WireStep, WireTrace } from '../model/wire-steps.js';
 import { limitTimerWatch } from '../waits.js';
 import { createKnownWork, type KnownWork } from './known-work.js';
 import { createRowReporter } from './operation-rows.js';
-import {
-  isObserved,
-  isOwnOperation,
-  listScriptedOperations,
-  type OperationScript,
-  type ScriptToTrace,
-  scriptAllInTurn,
-  scriptAlone,
-  scriptEachAlone,
-} from './operation-scripts.js';
+import { type ScriptToTrace, scriptAllInTurn } from './operation-scripts.js';
 import { type FoundPreparations, findPreparations, type Tracer } from './preparations.js';
 import { readScriptTrace, readTrace, type TracedScript } from './read-trace.js';
 import { createRecordings, type Recordings, type ScriptRecorder, type TraceProblem } from './recordings.js';

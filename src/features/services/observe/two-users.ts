@@ -1,9 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
+import { isObserved, listScriptedOperations } from '../../search/scripts/lone-scripts.js';
+import type { SecondUserArguments } from '../../search/scripts/script-context.js';
+import { ALL_DRAWS, chooseMembers, createScriptWriter } from '../../search/scripts/script-writer.js';
 import { operationOfRequest, type WrittenRequest } from '../model/trials.js';
-import { isObserved, listScriptedOperations, type TrialScript } from './operation-scripts.js';
+import type { TrialScript } from './operation-scripts.js';
 import type { Tracer } from './preparations.js';
-import type { ScriptInputs, SecondUserArguments } from './script-inputs.js';
-import { ALL_DRAWS, chooseMembers, createScriptWriter } from './script-writer.js';
+import type { ScriptInputs } from './script-inputs.js';
 
 /**
  * Writes the race of two updates that come from different users. Each user first gets the state that the update needs, so if Ann and Bob

@@ -1,9 +1,9 @@
 import type { TrafficExchange } from '../../../history/exchange.js';
 import { getOrCreate } from '../../../support/collections.js';
 import { pluralize } from '../../../support/pluralize.js';
+import { isObserved, listScriptedOperations } from '../../search/scripts/lone-scripts.js';
 import { areInConflict, withoutResourceIds } from '../model/conflicts.js';
 import { mayWrite } from '../model/wire-steps.js';
-import { isObserved, listScriptedOperations } from '../observe/operation-scripts.js';
 import { listOperationPairs, type PairScript, scriptPairOf } from '../observe/pair-scripts.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';
 import type { ServiceModel } from '../observe/service-model.js';

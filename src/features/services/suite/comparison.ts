@@ -5,21 +5,16 @@ import type { Scenario } from '../../../scenario/scenario.js';
 import { groupByKey } from '../../../support/collections.js';
 import { hasSavedStore } from '../../clusters/members/section.js';
 import { toDuration } from '../../search/generate/draws.js';
+import { isObserved, listScriptedOperations } from '../../search/scripts/lone-scripts.js';
+import { chooseMembers } from '../../search/scripts/script-writer.js';
 import { withoutResourceIds } from '../model/conflicts.js';
 import { estimateLagMs } from '../model/lag.js';
 import { countLastingEffects } from '../model/tearing.js';
 import { nameTrialSubject } from '../model/trials.js';
 import { groupByRequest, mayWrite } from '../model/wire-steps.js';
-import {
-  isObserved,
-  listScriptedOperations,
-  scriptSingleRequests,
-  scriptTrial,
-  type TrialScript,
-} from '../observe/operation-scripts.js';
+import { scriptSingleRequests, scriptTrial, type TrialScript } from '../observe/operation-scripts.js';
 import { listOperationPairs } from '../observe/pair-scripts.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';
-import { chooseMembers } from '../observe/script-writer.js';
 import type { ServiceModel } from '../observe/service-model.js';
 import { serviceWaitsOf } from '../waits.js';
 import { type ChosenPairs, type OperationPair, PAIR_KINDS, sharesData } from './choose-pairs.js';

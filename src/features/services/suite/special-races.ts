@@ -4,20 +4,15 @@ import type { TrafficExchange } from '../../../history/exchange.js';
 import { readReference, sourceOfReference } from '../../../history/references.js';
 import { TX_ARGUMENT } from '../../../run/clients/operation-builders.js';
 import { hasSavedStore } from '../../clusters/members/section.js';
+import { isObserved, listScriptedOperations } from '../../search/scripts/lone-scripts.js';
+import { chooseMembers, createScriptWriter, findCommonUser } from '../../search/scripts/script-writer.js';
 import { areInConflict } from '../model/conflicts.js';
 import { mayWrite } from '../model/wire-steps.js';
 import { findLimit, type LimitState } from '../observe/limits.js';
-import {
-  findWarmingRead,
-  isObserved,
-  listScriptedOperations,
-  scriptTrial,
-  type TrialScript,
-} from '../observe/operation-scripts.js';
+import { findWarmingRead, scriptTrial, type TrialScript } from '../observe/operation-scripts.js';
 import { combinePreparations } from '../observe/pair-scripts.js';
 import { findReadEffects, type ReadEffects } from '../observe/read-effects.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';
-import { chooseMembers, createScriptWriter, findCommonUser } from '../observe/script-writer.js';
 import type { ServiceModel } from '../observe/service-model.js';
 import { BETWEEN_USERS, chooseTwoUsers, listRacesBetweenUsers } from '../observe/two-users.js';
 import { hasIdempotencyHeader } from '../perform/trial/stub-calls.js';

@@ -7,7 +7,7 @@ import { createRunPlacement } from '../../../run/clients/placement.js';
 import { createSharedDraw } from '../../../run/drivers/requests.js';
 import { createRunHeader } from '../../../run/header.js';
 import { addIfAbsent } from '../../../support/collections.js';
-import type { ScriptInputs } from './script-inputs.js';
+import type { ScriptContext } from './script-context.js';
 
 /**
  * Writes the requests of a script in the syntax of a scenario, such as `{client: 'c1', at: 'n1', do: {transfer: {from: 2, amount:
@@ -41,7 +41,7 @@ type ChangedDraw = string | { purpose: string; number: number };
  * Returns the members that get a script's requests, at least two. A single member is listed twice, because a second
  * request may take another path.
  */
-export function chooseMembers({ pilot: { nodes }, hasLeader }: ScriptInputs): string[] {
+export function chooseMembers({ pilot: { nodes }, hasLeader }: ScriptContext): string[] {
   const members = nodes.slice(0, hasLeader ? undefined : MAX_MEMBERS).map(({ id }) => id);
   return members.length > 1 ? members : [members[0], members[0]];
 }
@@ -50,7 +50,7 @@ export function chooseMembers({ pilot: { nodes }, hasLeader }: ScriptInputs): st
  * Returns the functions that write one script. They remember what they have written, so each script needs a writer of its own.
  * If `choice` is given, it is the number of every draw that requests share: 0 gives each such argument its lowest value.
  */
-export function createScriptWriter(inputs: ScriptInputs, choice?: number) {
+export function createScriptWriter(inputs: ScriptContext, choice?: number) {
   // The pilot is the system's default scenario. Its `given` requests set up the initial state before every script.
   const { pilot, setup, hasLeader, waits, preparations } = inputs;
   const { operations } = pilot.definition;
@@ -166,7 +166,7 @@ export function createScriptWriter(inputs: ScriptInputs, choice?: number) {
 }
 
 /** Returns the first user who sends all of these operations that have users. The usual races are between that user's requests. */
-export function findCommonUser({ pilot }: ScriptInputs, names: readonly string[]): string | undefined {
+export function findCommonUser({ pilot }: ScriptContext, names: readonly string[]): string | undefined {
   const [first = [], ...others] = names
     .map((name) => pilot.definition.operations[name].users)
     .filter((users) => users !== undefined);
