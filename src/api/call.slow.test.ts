@@ -143,5 +143,5 @@ test.each<[() => Promise<unknown>, string]>([
 ])('names options in its errors, with a stack that includes the caller: %#', async (call, message) => {
   const error = (await (async () => await call())().catch((thrown) => thrown)) as Error;
   expect(error.message).toContain(message);
-  expect(error.stack).toMatch(/^ {4}at .*call\.test/m);
+  expect(error.stack).toMatch(/^ {4}at .*call\.slow\.test/m);
 });

@@ -148,7 +148,7 @@ test.each<[string, Log, Property, RegExp]>([
 ])('rejects %s, with a stack that starts at the caller', (_, log, property, message) => {
   const error = thrownBy(() => check(log, property));
   expect(error.message).toMatch(message);
-  expect(error.stack!.split('\n').find((line) => /^ {4}at /.test(line))).toContain('exports.test');
+  expect(error.stack!.split('\n').find((line) => /^ {4}at /.test(line))).toContain('exports.slow.test');
 });
 
 function thrownBy(action: () => unknown): Error {
@@ -200,7 +200,7 @@ test('rejects a scenario that cannot be run, with a stack that includes the call
   );
   const error: Error = await run(overdrawn, { sim: true, out: '/dev/null/runs' }).catch((thrown) => thrown);
   expect(error.message).toMatch(/^cannot write to options\.out \/dev\/null\/runs/);
-  expect(error.stack).toMatch(/^ {4}at .*exports\.test/m);
+  expect(error.stack).toMatch(/^ {4}at .*exports\.slow\.test/m);
 });
 
 test('toSatisfy and not.toSatisfy both fail for an unknown verdict', () => {
