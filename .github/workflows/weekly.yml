@@ -1,5 +1,5 @@
-# Runs the merge gate once for each slice, and thereby every test.
-name: All slices
+# Runs every test, in parts.
+name: All tests
 on:
   schedule:
     - cron: '17 3 * * 1'
@@ -7,28 +7,17 @@ on:
 permissions:
   contents: read
 jobs:
-  list:
-    runs-on: ubuntu-26.04
-    outputs:
-      slices: ${{ steps.list.outputs.slices }}
-    steps:
-      - uses: actions/checkout@v7
-      - id: list
-        run: |
-          slices=$(awk '$1 ~ /^[0-9]+$/ { print $1 }' .ci/jobs.txt | sort --numeric-sort --unique | paste --serial --delimiters ,)
-          echo "slices=[$slices]" >>"$GITHUB_OUTPUT"
-  slice:
-    needs: list
+  part:
     runs-on: ubuntu-26.04
     # .ci/install names Debian's packages, and the tests need namespaces and FUSE.
     container:
       image: node:26-bookworm
       options: --privileged --init
-    timeout-minutes: 60
+    timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
-        slice: ${{ fromJSON(needs.list.outputs.slices) }}
+        part: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v6
@@ -46,7 +35,7 @@ jobs:
           done
           printf '%s\n' /opt/toolchains/bin /usr/local/bin >>"$GITHUB_PATH"
       - run: git config --global --add safe.directory '*'
-      - run: .ci/run --slice ${{ matrix.slice }}
+      - run: .ci/run --part ${{ matrix.part }}/12
         env:
           # Each week, the campaigns get other seeds and cases.
           TOUCHSTONE_TEST_FIRST_SEED: ${{ github.run_number }}

@@ -1,7 +1,7 @@
 import { type BuildOptions, build } from 'esbuild';
 import { globSync } from 'tinyglobby';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
-import { BUNDLE_ENTRIES } from './entry-points.js';
+import { BUNDLE_ENTRIES, isPresent } from './entry-points.js';
 import type { BuiltFile } from './update-dist.js';
 
 export async function runEsbuild(options: BuildOptions): Promise<BuiltFile[]> {
@@ -37,7 +37,7 @@ export function bundleLinks(): Promise<BuiltFile[]> {
       'links/node/adapter/main.ts',
       'links/wasi/main.ts',
       'links/wasi/go/builder.ts',
-    ],
+    ].filter(isPresent),
     outExtension: { '.js': '.mjs' },
   });
 }

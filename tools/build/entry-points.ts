@@ -1,3 +1,10 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { PACKAGE_ROOT } from '../../src/support/package-root.js';
+
+/** The core builds without the folders of the features and the links. */
+export const isPresent = (entry: string): boolean => existsSync(join(PACKAGE_ROOT, entry));
+
 /** The library's entry points, as listed under `exports` in package.json. */
 export const LIBRARY_ENTRIES = ['src/api/exports.ts', 'src/api/jest.ts'];
 
@@ -18,7 +25,7 @@ export const WORKER_ENTRIES = [
   'src/features/search/explore/worker.ts',
   'src/run/child.ts',
   'src/features/courses/live/check-worker.ts',
-];
+].filter(isPresent);
 
 /** Those that need little of it. They have their own small bundles, and use no cache, so a simulator can run them. */
 export const STANDALONE_ENTRIES = [
@@ -28,6 +35,6 @@ export const STANDALONE_ENTRIES = [
   'src/features/clusters/real/ownership/probe-main.ts',
   'src/features/simulators/lockstep/monitor-worker.ts',
   'src/nats/embedded-broker/worker.ts',
-];
+].filter(isPresent);
 
 export const BUNDLE_ENTRIES = [...LIBRARY_ENTRIES, NODE_ENTRY, COMMAND_ENTRY, ...WORKER_ENTRIES, ...STANDALONE_ENTRIES];

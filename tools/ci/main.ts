@@ -1,38 +1,35 @@
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { Command } from 'commander';
-import { sum } from '../../src/support/numbers.js';
+import '../../src/features/index.js';
+import { execFileSync } from 'node:child_process';
+import { globSync } from 'node:fs';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
-import { formatJobTable, JOB_TABLE, listSlices, readJobTable } from './job-table.js';
-import { listJobs } from './list-jobs.js';
-import { packSlices } from './pack-slices.js';
+import { CAMPAIGNS } from '../../test/campaigns/registry.js';
+import { planJobs } from './jobs.js';
 
-/** This script is `npm run slices`. */
+/** Prints one line for each job of this commit, `required JOB` or `further JOB`. .ci/run reads them. */
 
-const program = new Command('npm run slices --');
-program.command('next').description('advance .ci/slice, as each landing must').action(advanceSlice);
-program
-  .command('update')
-  .description(`rewrite ${JOB_TABLE}: add new jobs, remove deleted ones, and take the costs from the logs`)
-  .argument('[logs...]', 'files that TOUCHSTONE_TEST_CPU_LOG has named')
-  .action(updateTable);
-program.parse();
-
-function advanceSlice(): void {
-  const file = join(PACKAGE_ROOT, '.ci/slice');
-  const slices = listSlices(readJobTable(PACKAGE_ROOT));
-  const next = slices[slices.indexOf(readFileSync(file, 'utf8').trim()) + 1] ?? slices[0];
-  writeFileSync(file, `${next}\n`);
-  console.log(`CI now runs slice ${next} of ${slices.length}. Commit .ci/slice.`);
+function readLines(program: string, ...args: string[]): string[] {
+  const text = execFileSync(program, args, { cwd: PACKAGE_ROOT, encoding: 'utf8', maxBuffer: Infinity });
+  return text.split('\n').filter((line) => line !== '');
 }
 
-function updateTable(logs: string[]): void {
-  const lines = logs.flatMap((log) => readFileSync(log, 'utf8').trim().split('\n'));
-  const measured = new Map(lines.map((line) => line.split(' ')).map(([seconds, job]) => [job, Number(seconds)]));
-  const rows = packSlices(listJobs(), readJobTable(PACKAGE_ROOT), measured);
-  writeFileSync(join(PACKAGE_ROOT, JOB_TABLE), formatJobTable(rows));
-  for (const part of ['core', ...listSlices(rows)]) {
-    const costs = rows.filter((row) => row.part === part).map(({ cpuSeconds }) => cpuSeconds);
-    console.log(`${part.padEnd(4)} ${costs.length} jobs, ${sum(costs)} CPU seconds`);
-  }
+const DAY_SECONDS = 86_400;
+
+/** A merge may bring many commits, so without TOUCHSTONE_CI_BASE, those of the last day count. In a shallow clone, all files do. */
+function listChangedFiles(): string[] {
+  const [time] = readLines('git', 'log', '-1', '--format=%ct');
+  const base =
+    process.env.TOUCHSTONE_CI_BASE ||
+    readLines('git', 'rev-list', '-1', `--before=${Number(time) - DAY_SECONDS}`, 'HEAD')[0];
+  return base === undefined
+    ? readLines('git', 'ls-files')
+    : readLines('git', 'diff', '--name-only', '--no-renames', base);
 }
+
+const jobs = [
+  ...globSync('{src,links,checkers,bench,test,tools}/**/*.slow.test.ts', { cwd: PACKAGE_ROOT }).sort(),
+  ...Object.keys(CAMPAIGNS).map((name) => `campaign:${name}`),
+  ...readLines('bash', '.ci/job', '--list'),
+];
+const [tree] = readLines('git', 'rev-parse', 'HEAD^{tree}');
+for (const [kind, planned] of Object.entries(planJobs(jobs, listChangedFiles(), tree)))
+  for (const job of planned) console.log(kind, job);

@@ -1,7 +1,8 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
+import { FEATURE_LIST } from '../../../tools/build/entry-points.js';
 import type { MutationSite } from '../../support/mutation-sites.js';
 
 /** `file` is relative to the root of the project. */
@@ -22,6 +23,8 @@ export async function bundleWithMutants(
   mutants: readonly SourceMutant[],
 ): Promise<string> {
   const loaders = testFiles.map((file) => `${JSON.stringify(file)}: () => require(${JSON.stringify(`./${file}`)})`);
+  // The tests' own folder in try-mutants.slow.test.ts has no features.
+  const setup = existsSync(join(root, FEATURE_LIST)) ? `require('./${FEATURE_LIST}');` : '';
   const load = ({ path }: { path: string }) => {
     const own = [...mutants.entries()].filter(([, { file }]) => file === relative(root, path));
     const source = insertSwitches(readFileSync(path, 'utf8'), own);
@@ -29,7 +32,7 @@ export async function bundleWithMutants(
     return { contents, loader: 'ts' as const };
   };
   const { outputFiles } = await build({
-    stdin: { contents: `exports.loaders = { ${loaders.join(', ')} };`, resolveDir: root },
+    stdin: { contents: `${setup} exports.loaders = { ${loaders.join(', ')} };`, resolveDir: root },
     outfile: join(root, 'unwritten.cjs'),
     write: false,
     bundle: true,

@@ -1,12 +1,11 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { createSeedTally } from '../../../src/features/search/explore/tally.js';
 import { sum } from '../../../src/support/numbers.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import { FIXED_PARTS } from '../../../tools/ci/job-table.js';
-import { listPropertyTests, PROPERTY_FOLDERS, SHARED_CHECKER_TESTS } from '../../../tools/ci/named-properties.js';
+import { listPropertyTests, PROPERTY_FOLDERS, SHARED_CHECKER_TESTS } from '../../support/checkers/named-properties.js';
 import { findMutationSites } from '../../support/mutation-sites.js';
 import type { Campaign } from '../campaign.js';
 import type { SourceMutant } from './bundle.js';
@@ -95,8 +94,8 @@ function shuffleMutants(mutants: readonly SourceMutant[], seed: number): SourceM
 }
 
 function selectPropertyTests(property: string): TestSelection[] {
-  const ownTitles = new RegExp(PROPERTY_FOLDERS[property].join('|'));
-  return listPropertyTests(PACKAGE_ROOT, property, FIXED_PARTS).map((file) => ({
+  const ownTitles = new RegExp(PROPERTY_FOLDERS[property].map((folder) => basename(folder)).join('|'));
+  return listPropertyTests(PACKAGE_ROOT, property).map((file) => ({
     file,
     titles: SHARED_CHECKER_TESTS.includes(file) ? ownTitles : /^/,
   }));

@@ -5,10 +5,10 @@ import { CHECKERS } from '../../../checkers/registry.js';
 import type { History } from '../../../src/history/history.js';
 import { HistoryError } from '../../../src/history/io/errors.js';
 import { parseHistory } from '../../../src/history/io/read.js';
-import { PROPERTY_FOLDERS } from '../../../tools/ci/named-properties.js';
 import { testdataOf } from '../../support/checkers/checker-folder.js';
 import { formatWholeVerdict } from '../../support/checkers/format-verdict.js';
 import { CHANGE_KINDS, sampleChanges } from '../../support/checkers/history-variants.js';
+import { PROPERTY_FOLDERS } from '../../support/checkers/named-properties.js';
 import { createOutputCatalog } from '../../support/checkers/output-catalog.js';
 import { expectGolden } from '../../support/golden.js';
 

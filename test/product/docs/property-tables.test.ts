@@ -2,8 +2,8 @@ import { join } from 'node:path';
 import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
 import { runInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
-import { PROPERTY_FOLDERS } from '../../../tools/ci/named-properties.js';
 import { readRepositoryFile } from '../../../tools/lint/source-files.js';
+import { PROPERTY_FOLDERS } from '../../support/checkers/named-properties.js';
 
 /** Each row links to a checker, a scenario that passes it and one that fails it. */
 function readRows(page: string): string[][] {

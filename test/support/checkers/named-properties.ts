@@ -1,6 +1,6 @@
-import { listTestFiles } from './job-table.js';
+import { globSync } from 'node:fs';
 
-/** The folders below checkers/ that decide each property in the README's table. Their tests run on every commit. */
+/** The folders below checkers/ that decide each property in the README's table. */
 export const PROPERTY_FOLDERS: Readonly<Record<string, readonly string[]>> = {
   'causal-delivery': ['causal-delivery'],
   'read-your-writes': [
@@ -35,10 +35,9 @@ const OTHER_TESTS: Readonly<Record<string, readonly string[]>> = {
   'money-conservation': ['test/features/logs/imported-logs.test.ts'],
 };
 
-/** Returns the test files of a property that belong to these parts of CI, or else all. */
-export function listPropertyTests(root: string, property: string, parts?: readonly string[]): string[] {
+/** Returns the test files of a property. */
+export function listPropertyTests(root: string, property: string): string[] {
   const outside = [...SHARED_CHECKER_TESTS, ...(OTHER_TESTS[property] ?? [])];
-  const isInside = (file: string) =>
-    PROPERTY_FOLDERS[property].some((folder) => file.startsWith(`checkers/${folder}/`));
-  return listTestFiles(root, parts).filter((file) => isInside(file) || outside.includes(file));
+  const inside = PROPERTY_FOLDERS[property].map((folder) => `checkers/${folder}/**/*.test.ts`);
+  return [...globSync(inside, { cwd: root }).sort(), ...outside];
 }
