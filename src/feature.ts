@@ -1,5 +1,7 @@
 import type { Checker } from '../checkers/core/checker.js';
 import { CHECKERS } from '../checkers/registry.js';
+import type { Performer } from './app/run/performer.js';
+import { PERFORMERS } from './app/run/performer.js';
 import type { RunExplainer } from './app/run/run-report.js';
 import { SCENARIO_BUILDERS, type ScenarioBuilder } from './app/run/scenario-builder.js';
 import { MODEL_ADAPTERS, type ModelAdapter } from './app/user-model.js';
@@ -37,6 +39,7 @@ export interface Feature {
   explainers?: readonly RunExplainer[];
   testbeds?: readonly Testbed[];
   launchers?: readonly Launcher[];
+  performers?: readonly Performer[];
   sections?: readonly Section[];
   systemSections?: readonly SystemSection[];
 }
@@ -56,6 +59,7 @@ const CATALOG: { [Table in TableName]: Readonly<Record<string, NonNullable<Featu
   explainers: EXPLAINERS,
   testbeds: TESTBEDS,
   launchers: LAUNCHERS,
+  performers: PERFORMERS,
   sections: SECTIONS,
   systemSections: SYSTEM_SECTIONS,
 };

@@ -8,10 +8,10 @@ import { readFileSync } from 'node:fs';
 import { listFindingIds } from '../../checkers/core/finding-id.js';
 import { EXIT, exitCodeOf } from '../app/exit-code.js';
 import { buildUnreadableReport } from '../app/reports/unreadable-report.js';
-import type { RepetitionPolicy } from '../app/run/confirm-run.js';
 import { describeEarlyStop, formatDivergence } from '../app/run/early-stop-text.js';
 import type { FinishedRun } from '../app/run/execute-runs.js';
 import { withReportedSimulator } from '../app/run/launcher-fallback.js';
+import type { RunSharing } from '../app/run/performer.js';
 import type { PlannedRun } from '../app/run/plan-runs.js';
 import { countEarlierOccurrences, createSeedTally, mergeTally } from '../features/search/explore/tally.js';
 import { tallyReport } from '../features/search/session/tally-report.js';
@@ -29,7 +29,7 @@ export interface SimulationGuard {
   /** Repeats the run if that is due. A run that its seed does not reproduce is returned as broken, with a `stop`. */
   review(run: FinishedRun): FinishedRun;
   /** Returns when a run of native programs must be repeated. The process that ran it does that, because only it has the run's snapshots. */
-  repetitionOf(index: number): RepetitionPolicy;
+  repetitionOf(index: number): RunSharing;
   /** Compares the beginning of shared members with its repetition. Returns a clause if they differ. */
   reviewRepetition(scenario: Scenario, histories: readonly [Uint8Array, Uint8Array]): string | undefined;
   /** Returns the first reason to stop. */

@@ -52,3 +52,7 @@ export interface UnmetExpectation {
   /** The requirement that the step names. */
   requirement?: string;
 }
+
+export function hasFailedRun({ verdict, unmet }: RunResult): boolean {
+  return verdict.verdict === 'fail' || unmet.length > 0;
+}

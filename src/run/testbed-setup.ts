@@ -8,6 +8,10 @@ export interface TestbedSetup {
   listLaunchedNodes(scenario: Scenario): Scenario['nodes'];
   /** Returns the name of the only launcher that can simulate the scenario, whatever it chooses. */
   requiredLauncher(scenario: Pick<Scenario, 'plans'>): string | undefined;
+  /** Returns the reason and the remedy if this machine cannot simulate any of its scenarios. */
+  whyNotSimulable(): string | undefined;
+  /** Whether a simulation has packets between machines. The bytes of a connection within one never reach the simulator. */
+  hasPackets(scenario: Scenario): boolean;
   /** Whether `--nats` takes precedence over `host: sim`. */
   mayLeaveSimulator(scenario: Pick<Scenario, 'plans'>): boolean;
   /** Returns the phrase for a run in real time, if it is not named for its broker. */
@@ -40,6 +44,8 @@ export interface ProgramEnvironment {
 export const nodesSetup: TestbedSetup = {
   listLaunchedNodes: ({ nodes }) => nodes,
   requiredLauncher: () => undefined,
+  whyNotSimulable: () => undefined,
+  hasPackets: () => false,
   mayLeaveSimulator: () => false,
   describeRealTime: () => undefined,
   prepare() {},

@@ -43,6 +43,8 @@ export interface Section<Plan = unknown> {
   fromHistory?(plan: Plan, header: Header): Plan | undefined;
   /** The name of the testbed that runs a scenario with this plan. */
   testbed?: string;
+  /** Set if such a scenario means the same in real time, so that it runs there if the machine lacks its simulator. It is a sentence that says why. */
+  inRealTime?: string;
 }
 
 export type AddedNames = Partial<Pick<KnownNames, 'groups' | 'outside' | 'undeclared' | 'requests'>>;

@@ -1,7 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
 import type { RunCoverage } from '../../conform/report/conformance-run.js';
-import { occupiesFixedPorts } from '../../features/clusters/setup/proxy-use.js';
-import { canShareMembers, type SessionPool } from '../../features/services/perform/sessions/session-pool.js';
 import type { History } from '../../history/history.js';
 import { readHistoryFile } from '../../history/io/read.js';
 import type { Report } from '../../report/report.js';
@@ -11,10 +9,10 @@ import { type AppContext, withSignal } from '../context.js';
 import { EXIT, exitCodeOf } from '../exit-code.js';
 import { type RunRequest, withoutAddedChecks } from '../options/run-request.js';
 import { buildUnreadableReport } from '../reports/unreadable-report.js';
-import type { RepetitionPolicy } from './confirm-run.js';
 import { describeHostChoice } from './host-choice.js';
+import type { RunHooks, RunSharing } from './performer.js';
 import type { PlannedRun } from './plan-runs.js';
-import { type RunHooks, rerunArguments } from './run-one.js';
+import { rerunArguments } from './run-one.js';
 import { performRunTask, type RunSink, type RunTask, type RunTaskResult } from './run-task.js';
 
 /** A run that has ended in any way. Every run that starts gets one, so that it appears in the report files. */
@@ -52,19 +50,15 @@ export interface RunObserver {
   isPostponed?(index: number): boolean;
   /** Asked before each run but the first. If it returns true, no more runs start. */
   isOver?(): boolean;
-  /** Lets scenarios with trials share members. These are the ones of this process, and each worker gets its own. */
-  sessions?: SessionPool;
-  /** Called after each run in this process. */
-  afterLocalRun?(): Promise<void>;
   /** Called as soon as a run ends. If it returns true, no more runs start. Active runs still finish. */
   shouldStop?(run: FinishedRun): boolean;
-  /** Says which native runs are repeated. It is called when one is about to start. */
-  repetitionOf?(index: number): RepetitionPolicy;
+  /** Says what earlier runs have shown, and whether to repeat this one. It is called when the run is about to start. */
+  repetitionOf?(index: number): RunSharing;
   /** Keeps the runs in this process, so `jobs` must be 1. */
   hooks?: RunHooks;
 }
 
-/** Executes all runs in its own way. `isCutShort` means that it could not execute the remaining ones. */
+/** Executes all runs in its own way, after `ensureParallel` if they overlap. `isCutShort` means that it could not execute the remaining ones. */
 export type RunExecutor = (collector: RunSink) => Promise<{ isCutShort: boolean }>;
 
 /**
@@ -78,8 +72,7 @@ export function executeRuns(
   context: AppContext,
   observer: RunObserver,
 ): Promise<{ interrupted: boolean; isCutShort: boolean }> {
-  const scenarios = planned.map(({ scenario }) => scenario);
-  if (jobs !== 1) for (const [{ setup }, own] of Map.groupBy(scenarios, testbedOf)) setup.ensureParallel(own);
+  if (typeof jobs === 'number' && jobs > 1) ensureParallel(planned);
   const plain = withoutAddedChecks(request);
   const tasks = planned.map(
     (run, index): RunTask => ({ ...run, index, request: run.keepsOwnChecks ? plain : request }),
@@ -125,7 +118,6 @@ export function executeRuns(
   }
 
   return context.interruptible(async (signal) => {
-    const { sessions } = observer;
     earlier.forEach(collect);
     const sink: RunSink = {
       tasks,
@@ -135,39 +127,38 @@ export function executeRuns(
       countFinished: () => finishedCount,
       sharingOf: (index) => ({
         sharesStartups: tasks.length > 1,
-        sharesMembers: sessions !== undefined,
         ...observer.repetitionOf?.(index),
       }),
       finish,
       abort,
     };
-    const runElsewhere = async (count: number) =>
-      (await import('./run-in-workers.js')).runInWorkers(sink, count, context);
-    const runHere = () => runInThisProcess(sink, context, observer);
     let isCutShort = false;
-    if (typeof jobs === 'function') {
-      await sessions?.close();
-      ({ isCutShort } = await jobs(sink));
-    } else if (sessions !== undefined && planned.every(({ scenario }) => canShareMembers(scenario))) {
-      // The members that were observed serve one of the jobs. A simulation needs a process for each, but real members mostly wait.
-      const isSimulated = planned[0].hostChoice.kind === 'sim';
-      const lanes = isSimulated || occupiesFixedPorts(planned[0].scenario) ? 1 : jobs;
-      await Promise.all([
-        ...Array.from({ length: lanes }, runHere),
-        ...(isSimulated && jobs > 1 ? [runElsewhere(jobs - 1)] : []),
-      ]);
-    } else if (observer.hooks === undefined && needsWorkers(planned, jobs, request)) {
-      await sessions?.close();
-      await runElsewhere(jobs);
-    } else await runHere();
+    if (typeof jobs === 'function') ({ isCutShort } = await jobs(sink));
+    else if (observer.hooks === undefined && needsWorkers(tasks, jobs))
+      await (await import('./run-in-workers.js')).runInWorkers(sink, jobs, context);
+    else
+      for (let task = sink.take(); task !== undefined; task = sink.take()) {
+        // All runs share one signal, so that an interrupt between two runs is not lost.
+        const hooks = { ...sink.sharingOf(task.index), ...observer.hooks };
+        const { result, run } = await performRunTask(task, withSignal(context, signal), hooks);
+        finish(result, run?.log);
+        // A simulation never returns to the event loop, where an interrupt is handled.
+        await setImmediate();
+      }
     // An executor that stops early can leave a gap in the order.
     for (const run of [...buffered.values()].sort((a, b) => a.index - b.index)) deliver(run);
     return { interrupted: signal.aborted, isCutShort };
   });
 }
 
+/** Throws UsageError if these runs must not overlap. */
+export function ensureParallel(planned: readonly PlannedRun[]): void {
+  const scenarios = planned.map(({ scenario }) => scenario);
+  for (const [{ setup }, own] of Map.groupBy(scenarios, testbedOf)) setup.ensureParallel(own);
+}
+
 /** Simulations use a worker even for one job, unless they have a custom checker, which may be an object of this process. */
-function needsWorkers(planned: readonly PlannedRun[], jobs: number, { checkers }: RunRequest): boolean {
+export function needsWorkers(planned: readonly RunTask[], jobs: number): boolean {
   if (
     planned.some(
       ({ scenario, hostChoice }) => hostChoice.kind !== 'sim' && testbedOf(scenario).setup.hasFixedPorts(scenario),
@@ -175,23 +166,8 @@ function needsWorkers(planned: readonly PlannedRun[], jobs: number, { checkers }
   )
     return false;
   const areSimulated = planned.every(({ hostChoice }) => hostChoice.kind === 'sim');
+  const checkers = planned.flatMap(({ request }) => request.checkers);
   return planned.length > 1 && (jobs > 1 || (areSimulated && checkers.every((checker) => typeof checker === 'string')));
-}
-
-async function runInThisProcess(
-  sink: RunSink,
-  context: AppContext,
-  { hooks, sessions, afterLocalRun }: RunObserver,
-): Promise<void> {
-  // All runs share one signal, so that an interrupt between two runs is not lost.
-  const shared = withSignal(context, sink.signal);
-  for (let task = sink.take(); task !== undefined; task = sink.take()) {
-    const { result, run } = await performRunTask(task, shared, { ...sink.sharingOf(task.index), sessions, ...hooks });
-    sink.finish(result, run?.log);
-    // A simulation never returns to the event loop, where an interrupt is handled.
-    await setImmediate();
-    await afterLocalRun?.();
-  }
 }
 
 function toFinishedRun(

@@ -1,5 +1,3 @@
-import { trialsOf } from '../../features/services/definition/trials.js';
-import { whyNoSimulator } from '../../features/simulators/native/availability.js';
 import type { ExternalNodes } from '../../hosts/process/join/external-nodes.js';
 import { parseBrokerChoice } from '../../nats/open-broker.js';
 import { needsBroker, stdioNodesOf } from '../../run/header.js';
@@ -8,6 +6,7 @@ import { builtInLauncher, launcherOf } from '../../run/launcher.js';
 import { testbedOf } from '../../run/testbed.js';
 import { findUnsupportedFault } from '../../run/unsupported-faults.js';
 import type { Scenario } from '../../scenario/scenario.js';
+import { listPlannedRows, SECTIONS } from '../../scenario/section.js';
 import { didYouMean } from '../../support/did-you-mean.js';
 import { UsageError } from '../usage-error.js';
 import { chooseExternalNodes, type ExternalFlags, formatExternalFlags } from './external-choice.js';
@@ -61,12 +60,11 @@ function chooseSimulatorOrBroker(
     throw new UnsupportedHostError(
       (nameOf) => `${scenario.file} sets host: nats, so it cannot run with ${nameOf('--sim')}.`,
     );
-  // Trials aim at steps and not at times, so they mean the same on both hosts.
   const fallsBack = () =>
-    trialsOf(scenario) !== undefined &&
+    findRealTimeEquivalence(scenario) !== undefined &&
     !scenario.isRecorded &&
     !findUnsupportedFault('nats', scenario) &&
-    whyNoSimulator() !== undefined;
+    testbedOf(scenario).setup.whyNotSimulable() !== undefined;
   const simulated = options.sim === true || (scenario.host === 'sim' && options.nats === undefined && !fallsBack());
   const impossible = findUnsupportedFault(simulated ? 'sim' : 'nats', scenario);
   if (impossible !== undefined) throw new UnsupportedHostError(`${scenario.file}: ${impossible}`);
@@ -77,6 +75,19 @@ function chooseSimulatorOrBroker(
   const unsupportedByBroker = broker === 'embedded' ? undefined : findUnsupportedFault('server', scenario);
   if (unsupportedByBroker !== undefined) throw new UnsupportedHostError(`${scenario.file}: ${unsupportedByBroker}`);
   return { kind: 'nats', broker };
+}
+
+function findRealTimeEquivalence(scenario: Pick<Scenario, 'plans'>): string | undefined {
+  return listPlannedRows(scenario, SECTIONS).find(({ inRealTime }) => inRealTime)?.inRealTime;
+}
+
+/** Returns the note for a real-time run of a scenario that asks for the simulator. */
+export function noteRealTimeRun(scenario: Scenario): string[] {
+  if (scenario.host !== 'sim') return [];
+  const meaning =
+    findRealTimeEquivalence(scenario) ??
+    'A pass is weaker evidence, because the schedule of a simulated failure does not repeat';
+  return [`the scenario has "host: sim", but ran in real time. ${meaning}`];
 }
 
 /** Returns the nodes that the user starts with `touchstone join`. */

@@ -1,6 +1,5 @@
 import { resolve } from 'node:path';
 import type { System } from '../../banks/system/system.js';
-import { ensurePcapPossible } from '../../features/clusters/setup/pcap-option.js';
 import { openScenario, SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { testbedOf } from '../../run/testbed.js';
 import { withSeed } from '../../scenario/overrides.js';
@@ -14,6 +13,7 @@ import { UsageError } from '../usage-error.js';
 import { chooseHost, externalNodesOf, type HostChoice, type HostFlags, UnsupportedHostError } from './host-choice.js';
 import { createProgramPreparer } from './launcher-fallback.js';
 import { ensureProgramsRunnable } from './node-programs.js';
+import { ensurePcapPossible } from './pcap-option.js';
 import { createScenarioOverride, type RunOverrides } from './scenario-overrides.js';
 
 /** A scenario and the host chosen for it. */

@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs';
-import { countNearbySchedules } from '../../features/search/kept/nearby-schedule.js';
 import { hasHostablePrograms } from '../../run/launcher.js';
 import { toPortableScenario } from '../../run/open-system.js';
 import { userCommandsOf } from '../../run/user-programs.js';
@@ -7,6 +6,7 @@ import { type KnownRun, runWorkerPool } from '../../run/worker-pool.js';
 import { groupByKey } from '../../support/collections.js';
 import { listSecrets } from '../../support/redact.js';
 import type { AppContext } from '../context.js';
+import { listPerformers } from './performer.js';
 import type { RunSink, RunTask } from './run-task.js';
 import type { WorkerNews, WorkerRunResult, WorkerRunTask } from './run-worker.js';
 
@@ -49,7 +49,7 @@ export async function runInWorkers(sink: RunSink, jobs: number, context: AppCont
       program: context.program,
       secrets: listSecrets(),
       sharing: sink.sharingOf(index),
-      showsProgress: jobs === 1 && !sink.sharingOf(index).sharesMembers,
+      showsProgress: jobs === 1 && !sink.sharingOf(index).isQuiet,
       isHostable: programs !== undefined,
       hosting: programs?.isPaused ? undefined : programs?.known,
     };
@@ -105,9 +105,10 @@ export async function runInWorkers(sink: RunSink, jobs: number, context: AppCont
 
 /** Returns, by the index of each run that may be hosted, the state that it shares with the runs of the same programs. */
 function findHostedPrograms(tasks: readonly RunTask[], jobs: number): Map<number, HostedPrograms> {
-  // A kept failure hosts its nearby schedules in workers of its own.
   const hostable = tasks.filter(
-    ({ scenario }) => countNearbySchedules(scenario) === undefined && hasHostablePrograms(scenario),
+    ({ scenario }) =>
+      hasHostablePrograms(scenario) &&
+      !listPerformers({ scenario, isSimulated: true, hooks: {} }).some(({ startsWorkers }) => startsWorkers),
   );
   const groups = groupByKey(hostable, ({ scenario }) => [...new Set(userCommandsOf(scenario).map(String))].join('\n'));
   const programsByIndex = new Map<number, HostedPrograms>();

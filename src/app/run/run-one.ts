@@ -1,28 +1,17 @@
 import { writeFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
-import { noteRealTimeRun } from '../../features/clusters/setup/missing-simulator.js';
-import { countNearbySchedules } from '../../features/search/kept/nearby-schedule.js';
-import { trialsOf } from '../../features/services/definition/trials.js';
-import { confirmFinding, mergeDataFindings } from '../../features/services/perform/sessions/confirm-finding.js';
-import type { SessionPool } from '../../features/services/perform/sessions/session-pool.js';
-import { makeRoomFor, recordOnSharedMembers } from '../../features/services/perform/sessions/shared-run.js';
-import { reportSlowStartups } from '../../features/simulators/native/slow-startups.js';
-import { allowSnapshots, isDueToSnapshots, reviewSnapshots } from '../../features/simulators/native/snapshot-runs.js';
 import { HistoryError } from '../../history/io/errors.js';
-import { LinkLimitError } from '../../hosts/sim/not-simulable-error.js';
 import { escapeTerminal, stringifySafely } from '../../report/escape.js';
 import { runToJson } from '../../report/json.js';
 import type { Report } from '../../report/report.js';
 import { launcherOf, tryLaunchers } from '../../run/launcher.js';
 import type { RunResult } from '../../run/result.js';
 import { runScenario } from '../../run/run.js';
-import type { RecordedSimulation, ScenarioRunOptions } from '../../run/run-options.js';
+import type { ScenarioRunOptions } from '../../run/run-options.js';
 import type { RunProgress } from '../../run/runner/progress.js';
 import { hasUserPrograms } from '../../run/user-programs.js';
 import { withSimulator } from '../../scenario/overrides.js';
-import type { Scenario } from '../../scenario/scenario.js';
 import type { SimulatorChoice } from '../../scenario/simulator-choice.js';
 import { withErrorPath } from '../../support/error-path.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
@@ -31,31 +20,14 @@ import type { AppContext } from '../context.js';
 import { asPathArgument } from '../options/command-line.js';
 import { checkOverridesOf, formatOptions, parseOptions, type RunRequest } from '../options/run-request.js';
 import { createOutputDirectory } from '../reports/output-paths.js';
-import { type ConfirmedRun, confirmRun, hasFailedRun, type RepetitionPolicy } from './confirm-run.js';
-import { describeHostChoice, type HostChoice, hostChoiceFlags } from './host-choice.js';
+import { describeHostChoice, type HostChoice, hostChoiceFlags, noteRealTimeRun } from './host-choice.js';
 import { createProgramPreparer } from './launcher-fallback.js';
+import type { ActiveRun, PerformedRun, RunHooks } from './performer.js';
+import { withPerformers } from './performer.js';
 import type { PlannedRun } from './plan-runs.js';
 import { buildRunReport } from './run-report.js';
 
-/** Lets a command add to the progress line and the report of a run in this process. */
-export interface RunHooks extends RepetitionPolicy {
-  /** The longest time between progress lines when the output is not a terminal. */
-  logIntervalMs?: number;
-  /** Returns the text of the progress line, or undefined for the usual one. */
-  describeProgress?(progress: RunProgress): string | undefined;
-  /** Returns the report to use. It is called before verdict.json is written. */
-  amendReport?(report: Report, result: RunResult): Report;
-  /** Returns the run as a worker has simulated it, or throws the error that it met. */
-  recorded?(): RecordedSimulation;
-  /** Set if a search has already shown that the run repeats. */
-  isConfirmed?: boolean;
-  /** Set if other runs follow, which repays saving the members' start-ups. */
-  sharesStartups?: boolean | undefined;
-  /** The members that the command keeps running for its trials. */
-  sessions?: SessionPool | undefined;
-}
-
-export interface CompletedRun extends ConfirmedRun {
+export interface CompletedRun extends Pick<PerformedRun, 'result' | 'isConfirmed'> {
   report: Report;
   interrupted: boolean;
 }
@@ -78,7 +50,6 @@ export async function runAndReport(
   try {
     return await context.interruptible(async (signal) => {
       const startedAt = performance.now();
-      let recorded: RecordedSimulation | undefined;
       const options: ScenarioRunOptions = {
         host: hostChoice,
         out: request.out,
@@ -94,40 +65,11 @@ export async function runAndReport(
         pcap: request.pcap,
       };
       if (hostChoice.kind === 'sim') onProgress('starting');
-      publishWork({
-        stage: trialsOf(scenario) ? (trialsOf(scenario)!.races.length > 0 ? 'races' : 'faults') : 'other',
-      });
-      const snapshots =
-        hooks.sharesStartups && hostChoice.kind === 'sim' ? allowSnapshots(scenario, 'dated') : undefined;
-      const shared = await recordOnSharedMembers(scenario, hooks.sessions, options);
-      if (shared === undefined) await makeRoomFor(scenario, hooks.sessions, options);
-      const takeRecorded = () => (recorded = shared ?? hooks.recorded?.());
-      const first = await runInSuitableSimulator(scenario, { ...options, snapshots }, takeRecorded, context);
-      reportSlowStartups(context);
-      const confirm = async (result: RunResult, given: ScenarioRunOptions, policy: RepetitionPolicy) =>
-        hooks.isConfirmed || result.isExcerpt
-          ? { result, isConfirmed: true }
-          : confirmRun(result, given, policy, context);
-      const alone = await confirmFinding(first.result, { ...first.options, snapshots: undefined }, hooks);
-      let { result, isConfirmed } = alone
-        ? { result: alone, isConfirmed: true }
-        : await confirm(first.result, first.options, hooks);
-      if (alone) again = rerunArguments({ scenario: alone.scenario, hostChoice }, request);
-      if (countNearbySchedules(scenario) !== undefined && hostChoice.kind === 'sim' && !hasFailedRun(result)) {
-        const { runNearbySchedules } = await import('../../features/search/kept/run-nearby.js');
-        // The runs of a command share the cores.
-        const jobs = Math.ceil(availableParallelism() / (request.jobs ?? 1));
-        result = await runNearbySchedules(result, { ...options, recorded }, jobs);
-        if (hasFailedRun(result)) ({ result, isConfirmed } = await confirm(result, options, {}));
-      }
-      const seconds = (performance.now() - startedAt) / 1000 + (recorded?.seconds ?? 0);
-      const report = reportRun(
-        result,
-        { hostChoice, again, seconds, screened: alone && first.result },
-        request,
-        context,
-        hooks,
-      );
+      publishWork({ stage: 'other' });
+      const performed = await withPerformers({ scenario, options, request, context, hooks }, runWithAnyLauncher);
+      const { result, isConfirmed } = performed;
+      const seconds = (performance.now() - startedAt) / 1000 + performed.recordedSeconds;
+      const report = reportRun(result, { hostChoice, again, seconds, ...performed }, request, context, hooks);
       return { report, result, isConfirmed, interrupted: signal.aborted };
     });
   } catch (error) {
@@ -138,57 +80,41 @@ export async function runAndReport(
   }
 }
 
-/**
- * If a language's link refuses a program, here or on a worker, repeats the run here in the native simulator. If that refuses a
- * restored member, repeats the run without snapshots. Returns the run with the options that it had.
- */
-async function runInSuitableSimulator(
-  scenario: Scenario,
-  options: ScenarioRunOptions,
-  takeRecorded: () => RecordedSimulation | undefined,
-  context: AppContext,
-): Promise<{ result: RunResult; options: ScenarioRunOptions }> {
-  try {
-    const attempt = (next?: SimulatorChoice) =>
-      next === undefined
-        ? runScenario(scenario, { ...options, recorded: takeRecorded() })
-        : runScenario(createProgramPreparer(context.onNotice)(withSimulator(scenario, next), options.host), options);
-    return { result: await tryLaunchers(scenario, attempt, context.onNotice), options };
-  } catch (error) {
-    if (isDueToSnapshots(error, options.snapshots) && !(error instanceof LinkLimitError)) {
-      reviewSnapshots(options.snapshots, false);
-      return runInSuitableSimulator(scenario, { ...options, snapshots: undefined }, takeRecorded, context);
-    }
-    throw error;
+/** If a launcher refuses a program, here or on a worker, repeats the run here with the next one. */
+function runWithAnyLauncher({ scenario, options, context, hooks }: ActiveRun): Promise<PerformedRun> {
+  async function attempt(next?: SimulatorChoice): Promise<PerformedRun> {
+    const recorded = next ? undefined : hooks.recorded?.();
+    const chosen = next
+      ? createProgramPreparer(context.onNotice)(withSimulator(scenario, next), options.host)
+      : scenario;
+    const result = await runScenario(chosen, { ...options, recorded });
+    const isConfirmed = hooks.isConfirmed === true || result.isExcerpt === true;
+    return { result, options, isConfirmed, recordedSeconds: recorded?.seconds ?? 0 };
   }
+  return tryLaunchers(scenario, attempt, context.onNotice);
 }
 
-interface RunCircumstances {
+interface RunCircumstances extends Pick<PerformedRun, 'amendReport'> {
   hostChoice: HostChoice;
   again: readonly string[];
   seconds: number;
-  /** If the run confirms a finding: the run whose trials found it. */
-  screened?: RunResult | undefined;
 }
 
 /** Builds the report of a run that took `seconds`, and writes verdict.json to the run's directory. */
 export function reportRun(
   result: RunResult,
-  { hostChoice, again, seconds, screened }: RunCircumstances,
+  { hostChoice, again, seconds, amendReport }: RunCircumstances,
   request: RunRequest,
   context: AppContext,
   hooks: RunHooks = {},
 ): Report {
   const { scenario } = result;
-  const baseReport = buildRunReport(result, describeHostChoice(hostChoice, scenario), again, context.program);
-  const skipped = trialsOf(scenario) && request.checkers.length > 0 ? ['added checkers do not run on trials'] : [];
-  const dataFindings = mergeDataFindings(result, screened, hooks.knownFindings);
+  const built = buildRunReport(result, describeHostChoice(hostChoice, scenario), again, context.program);
+  const ownReport = { ...built, file: scenario.file };
+  const baseReport = amendReport?.(ownReport, result) ?? ownReport;
   const fullReport = {
     ...baseReport,
-    remarks: [...(baseReport.remarks ?? []), ...skipped, ...(result.host === 'sim' ? [] : noteRealTimeRun(scenario))],
-    file: (screened ?? result).scenario.file,
-    ...(dataFindings.length > 0 && { dataFindings }),
-    ...(screened !== undefined && { findingFile: scenario.file }),
+    remarks: [...(baseReport.remarks ?? []), ...(result.host === 'sim' ? [] : noteRealTimeRun(scenario))],
     seconds,
     showFlags: [...(baseReport.showFlags ?? []), ...showFlags(result, request)],
     hasUserPrograms: hasUserPrograms(scenario),

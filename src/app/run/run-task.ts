@@ -6,18 +6,15 @@ import type { RunResult } from '../../run/result.js';
 import type { AppContext } from '../context.js';
 import type { RunRequest } from '../options/run-request.js';
 import { explainError } from '../user-errors.js';
-import type { RepetitionPolicy } from './confirm-run.js';
+import type { RunHooks, RunSharing } from './performer.js';
 import type { PlannedRun } from './plan-runs.js';
-import { type RunHooks, rerunArguments, runAndReport } from './run-one.js';
+import { rerunArguments, runAndReport } from './run-one.js';
 
 /** One of the runs of a command. */
 export interface RunTask extends PlannedRun {
   index: number;
   request: RunRequest;
 }
-
-/** How a run depends on the others of its command. */
-export type RunSharing = Pick<RunHooks, 'sharesStartups' | keyof RepetitionPolicy> & { sharesMembers?: boolean };
 
 /** The run's report, or the message and exit code of the error that prevented it. */
 export type RunTaskResult = { index: number; stop?: EarlyStop | undefined; worker?: string } & (

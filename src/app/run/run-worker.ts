@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { measureCoverage } from '../../conform/report/conformance-run.js';
-import { createSessionPool } from '../../features/services/perform/sessions/session-pool.js';
 import { digestRun } from '../../run/divergence.js';
 import { launcherOf } from '../../run/launcher.js';
 import { fromPortableScenario, type PortableScenario } from '../../run/open-system.js';
@@ -16,7 +15,8 @@ import type { AppContext } from '../context.js';
 import { EXIT } from '../exit-code.js';
 import { checkOverridesOf, type OptionFlags, parseRunRequest, type RunRequest } from '../options/run-request.js';
 import { explainError } from '../user-errors.js';
-import { performRunTask, type RunSharing, type RunTask, type RunTaskResult } from './run-task.js';
+import { PERFORMERS, type RunSharing } from './performer.js';
+import { performRunTask, type RunTask, type RunTaskResult } from './run-task.js';
 
 export interface WorkerRunTask extends Pick<RunTask, 'index' | 'hostChoice'> {
   scenario: PortableScenario;
@@ -41,8 +41,9 @@ export interface WorkerRunResult {
 export type WorkerNews = Activity | { notice: string } | { index: number; history: string };
 
 // This module is the entry point of a worker process. If the parent dies, the worker exits, which stops its children.
-const sessions = createSessionPool();
-process.on('disconnect', () => sessions.close().finally(() => process.exit(EXIT.asExpected)));
+process.on('disconnect', () =>
+  Promise.all(Object.values(PERFORMERS).map(({ close }) => close?.())).finally(() => process.exit(EXIT.asExpected)),
+);
 serveTasks(async (given: WorkerRunTask): Promise<WorkerRunResult> => {
   const { index, hostChoice, hosting } = given;
   addSecrets(given.secrets);
@@ -59,7 +60,6 @@ serveTasks(async (given: WorkerRunTask): Promise<WorkerRunResult> => {
   if (hosting !== undefined && recorded === undefined) return {};
   const hooks = {
     ...given.sharing,
-    ...(given.sharing.sharesMembers && { sessions }),
     ...(recorded && { recorded: () => recorded }),
   };
   const { result, run } = await performRunTask(task, createContext(given), hooks);

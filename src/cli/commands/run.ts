@@ -2,6 +2,7 @@ import { Option } from 'commander';
 import { EXTERNAL_OPTIONS, PROGRAM_OPTIONS } from '../../app/options/option-table.js';
 import { parseRunRequest } from '../../app/options/run-request.js';
 import { buildUnreadableReport } from '../../app/reports/unreadable-report.js';
+import { executeRuns } from '../../app/run/execute-runs.js';
 import { ensureSingleExternalRun } from '../../app/run/external-choice.js';
 import { openScenarios, type PlannedRun, planRuns } from '../../app/run/plan-runs.js';
 import { resolveScenarioFiles } from '../../app/scenario-files.js';
@@ -15,7 +16,7 @@ import type { CliConsole } from '../console.js';
 import { contextOf } from '../console.js';
 import { addOptions, addRequirementFlags, declareOption } from '../flags/option-flags.js';
 import { addReportFlags, HTML_OPTION, openReports, type ReportFlags } from '../output/report-files.js';
-import { runScenarios } from '../output/run-results.js';
+import { createRunPrinter } from '../output/run-results.js';
 
 /** `touchstone run`. */
 export const addRunCommand: AddCommand = (program, console, finish) => {
@@ -99,7 +100,8 @@ export async function runScenarioFiles(
     throw error;
   }
   const hasPage = flags.html !== undefined && planned.length === 1;
-  return runScenarios(planned, { ...request, hasPage }, reports, console);
+  const { onRun, finish } = createRunPrinter(planned, reports, console);
+  return finish(await executeRuns(planned, request.jobs ?? 1, { ...request, hasPage }, contextOf(console), { onRun }));
 }
 
 /** Lists each scenario file that has errors in the requested tables. There is no history for an HTML report to show. */

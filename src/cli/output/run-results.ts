@@ -1,24 +1,23 @@
 import { EXIT } from '../../app/exit-code.js';
-import type { RunRequest } from '../../app/options/run-request.js';
-import { executeRuns, type FinishedRun, type RunObserver } from '../../app/run/execute-runs.js';
+import type { FinishedRun, RunObserver } from '../../app/run/execute-runs.js';
 import type { PlannedRun } from '../../app/run/plan-runs.js';
 import { withFinalState } from '../../app/run/run-report.js';
 import { formatBriefResult, renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import { pluralize } from '../../support/pluralize.js';
-import { type CliConsole, contextOf } from '../console.js';
+import type { CliConsole } from '../console.js';
 import type { CommandReports } from './report-files.js';
 
-/**
- * Runs scenarios, up to `--jobs` at a time, prints their results in the given order, writes the requested report files
- * and returns the exit code. A single run gets a full report. Among several runs, only the unexpected ones do.
- */
-export async function runScenarios(
+export interface RunPrinter extends Pick<RunObserver, 'onRun'> {
+  /** Writes the requested report files, and returns the exit code. */
+  finish(end: { interrupted: boolean }): number;
+}
+
+/** Prints the results of runs. A single run gets a full report. Among several runs, only the unexpected ones do. */
+export function createRunPrinter(
   planned: readonly PlannedRun[],
-  request: RunRequest,
   reports: CommandReports,
   console: CliConsole,
-  observer: Omit<RunObserver, 'onRun'> = {},
-): Promise<number> {
+): RunPrinter {
   const { print, layout, codes } = reports;
   const isSeveral = planned.length > 1;
 
@@ -36,13 +35,14 @@ export async function runScenarios(
     reports.add(report, history, code);
   }
 
-  const { interrupted } = await executeRuns(planned, request.jobs ?? 1, request, contextOf(console), {
-    ...observer,
+  return {
     onRun,
-  });
-  const code = reports.finish({ html: { isOverview: isSeveral } });
-  if (isSeveral) print(`\n${formatSummary(codes, planned.length)}\n`);
-  return interrupted ? EXIT.interrupted : code;
+    finish({ interrupted }) {
+      const code = reports.finish({ html: { isOverview: isSeveral } });
+      if (isSeveral) print(`\n${formatSummary(codes, planned.length)}\n`);
+      return interrupted ? EXIT.interrupted : code;
+    },
+  };
 }
 
 /** The labels under which the summary counts unexpected runs, with their exit codes. */

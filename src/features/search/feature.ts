@@ -1,9 +1,11 @@
 import type { Feature } from '../../feature.js';
+import { keptPerformer } from './kept/performer.js';
 import { keptSection } from './kept/section.js';
 import { replayExplainer } from './replay/state-command.js';
 
 export const searchFeature: Feature = {
   name: 'search',
+  performers: [keptPerformer],
   explainers: [replayExplainer],
   sections: [keptSection],
   commands: [

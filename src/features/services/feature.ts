@@ -3,6 +3,7 @@ import { compare } from './compare/checker.js';
 import { initCompose } from './compose/init-flag.js';
 import { compareSystemSection } from './definition/compare.js';
 import { trialsSection } from './definition/trials.js';
+import { trialsPerformer } from './perform/sessions/performer.js';
 import { trialsExplainer } from './report/explainer.js';
 
 export const servicesFeature: Feature = {
@@ -11,5 +12,6 @@ export const servicesFeature: Feature = {
   systemSections: [compareSystemSection],
   sections: [trialsSection],
   checkers: [compare],
+  performers: [trialsPerformer],
   commandExtensions: [initCompose],
 };

@@ -3,7 +3,6 @@ import { relative, resolve } from 'node:path';
 import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
 import { findUnsupportedFault } from '../../../run/unsupported-faults.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { isDrivenBySection } from '../../../scenario/section.js';
 import { quoteForSh } from '../../../support/quote-for-sh.js';
 import { whyNoSimulator } from '../../simulators/native/availability.js';
 import { whyOnlySimulated } from '../members/requirements.js';
@@ -26,15 +25,4 @@ export function ensureMembersSimulable(scenario: Scenario): void {
       `  npx touchstone conform ${definition.file === undefined ? definition.name : format(definition.file)}`,
     );
   throw new NotSimulableError(lines.join('\n'), false);
-}
-
-/** Returns the note for a real-time run of a scenario that asks for the simulator. */
-export function noteRealTimeRun(scenario: Scenario): string[] {
-  const { host } = scenario;
-  const trials = isDrivenBySection(scenario);
-  if (host !== 'sim') return [];
-  const meaning = trials
-    ? 'Its trials aim at the same steps'
-    : 'A pass is weaker evidence, because the schedule of a simulated failure does not repeat';
-  return [`the scenario has "host: sim", but ran in real time. ${meaning}`];
 }

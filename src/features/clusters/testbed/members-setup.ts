@@ -8,6 +8,7 @@ import type { Scenario } from '../../../scenario/scenario.js';
 import { addIfAbsent } from '../../../support/collections.js';
 import { inheritForMember } from '../../../support/inherited-variables.js';
 import { listProgramSources } from '../../../support/program-sources.js';
+import { whyNoSimulator } from '../../simulators/native/availability.js';
 import { findNativeLink } from '../../simulators/native/build.js';
 import type { MembersPlan } from '../adapter/api/members.js';
 import { listMemberGroups } from '../adapter/api/members.js';
@@ -23,6 +24,8 @@ import { findTemplateInputs } from '../simulated/member-inputs.js';
 export const membersSetup: TestbedSetup = {
   listLaunchedNodes: (scenario) => (membersOf(scenario) ? [] : scenario.nodes),
   requiredLauncher: (scenario) => membersOf(scenario) && 'native',
+  whyNotSimulable: whyNoSimulator,
+  hasPackets: (scenario) => membersOf(scenario) !== undefined,
   mayLeaveSimulator: (scenario) => membersOf(scenario) !== undefined,
   describeRealTime: (scenario) => membersOf(scenario) && 'on real servers',
   prepare(runs, { isRemote, onNotice }) {

@@ -2,6 +2,7 @@ import { EXIT } from '../../../app/exit-code.js';
 import { parseIntegerFlag } from '../../../app/options/numbers.js';
 import { parseRunRequest, pickFlags } from '../../../app/options/run-request.js';
 import type { FinishedRun } from '../../../app/run/execute-runs.js';
+import { executeRuns } from '../../../app/run/execute-runs.js';
 import { MAX_PLANNED_RUNS, planRuns, planSeeds } from '../../../app/run/plan-runs.js';
 import { saveGeneratedScenario } from '../../../app/scenario-files.js';
 import { UsageError } from '../../../app/usage-error.js';
@@ -10,7 +11,7 @@ import type { CliConsole } from '../../../cli/console.js';
 import { contextOf } from '../../../cli/console.js';
 import { declareOption } from '../../../cli/flags/option-flags.js';
 import { addReportFlags, HTML_OPTION, openReports, type ReportFlags } from '../../../cli/output/report-files.js';
-import { runScenarios } from '../../../cli/output/run-results.js';
+import { createRunPrinter } from '../../../cli/output/run-results.js';
 import { escapeTerminal } from '../../../report/escape.js';
 import { SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
 import { parseScenario } from '../../../scenario/parse.js';
@@ -94,8 +95,12 @@ async function runMaelstromTest(args: readonly string[], flags: Flags, console: 
     const code = run.report.broken === undefined ? run.code : EXIT.broken;
     return { ...run, code, report: { ...run.report, remarks } };
   };
-  return runScenarios(planSeeds(planned, testCount), request, reports, console, {
+  const runs = planSeeds(planned, testCount);
+  const { onRun, finish } = createRunPrinter(runs, reports, console);
+  const end = await executeRuns(runs, request.jobs ?? 1, request, contextOf(console), {
+    onRun,
     review,
     shouldStop: ({ code }) => code !== EXIT.asExpected,
   });
+  return finish(end);
 }

@@ -8,6 +8,7 @@ import {
   runRequirementsOf,
 } from '../../../app/options/run-request.js';
 import { excerptDifference } from '../../../app/run/early-stop-text.js';
+import { noSocketsError } from '../../../app/run/pcap-option.js';
 import { createScenarioOverride } from '../../../app/run/scenario-overrides.js';
 import { resolveSystemFlag } from '../../../app/system-argument.js';
 import { UsageError } from '../../../app/usage-error.js';
@@ -28,7 +29,6 @@ import { openScenario, parseRecordedScenario } from '../../../run/open-scenario.
 import { withActivity } from '../../../support/activity.js';
 import { listPlaceholders } from '../../../support/secret-placeholders.js';
 import { type InspectionFlags, inspectRun } from '../../clusters/setup/inspect-run.js';
-import { noSocketsError } from '../../clusters/setup/pcap-option.js';
 import { type ReplayResult, replayRecordedRun } from '../replay/replay.js';
 import type { ReplayDifference } from '../replay/replay-nodes.js';
 import {

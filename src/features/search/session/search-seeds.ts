@@ -1,12 +1,12 @@
 import type { AppContext } from '../../../app/context.js';
 import type { RunRequest } from '../../../app/options/run-request.js';
-import { announceConfirmation } from '../../../app/run/confirm-run.js';
 import { saveInterruptedRun } from '../../../app/run/interrupted-run.js';
 import type { PlannedRun } from '../../../app/run/plan-runs.js';
 import type { History } from '../../../history/history.js';
 import type { Report } from '../../../report/report.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { yieldToEventLoop } from '../../../support/real-timers.js';
+import { announceConfirmation } from '../../simulators/native/confirm-run.js';
 import type { Exploration, ExploreOptions } from '../explore/exploration.js';
 import { explore } from '../explore/explore.js';
 import type { ScenarioSource } from '../explore/scenario-source.js';

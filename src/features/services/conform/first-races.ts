@@ -13,6 +13,7 @@ import { canonicalJson } from '../../../history/json/exact-json.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { trialsOf } from '../definition/trials.js';
 import { canShareMembers, type SessionPool } from '../perform/sessions/session-pool.js';
+import { shareMembers } from './shared-executor.js';
 
 /** What all runs of one command share. */
 export interface SuiteContext {
@@ -46,12 +47,11 @@ export function createFirstRaces(suiteContext: SuiteContext) {
     if (scenarios.length === 0 || !scenarios.every(canShareMembers)) return true;
     hooks.onPlanned?.();
     const planned = planRuns(scenarios, request, context);
-    await executeRuns(planned, 1, request, context, {
-      sessions,
+    // The repetition also tests the snapshots, which make later starts cheaper. The pool keeps its result for run-suite.ts.
+    const afterLocalRun = async () => void (await repeatFirstRequests(suiteContext));
+    await executeRuns(planned, shareMembers(1, { sessions, context, afterLocalRun }), request, context, {
       isOver: () => performance.now() >= deadline,
       shouldStop: ({ code }) => code !== EXIT.asExpected,
-      // The repetition also tests the snapshots, which make later starts cheaper. The pool keeps its result for run-suite.ts.
-      afterLocalRun: async () => void (await repeatFirstRequests(suiteContext)),
       onRun(run) {
         if (run.errorText === undefined) finished.push({ scenario: planned[run.index].scenario, run });
         if (hasVerdict(run))

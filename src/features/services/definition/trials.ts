@@ -36,6 +36,7 @@ export function listTrialRequests(trials: ScenarioTrials | undefined): Operation
 
 export const trialsSection: Section<ScenarioTrials> = {
   name: 'trials',
+  inRealTime: 'Its trials aim at the same steps',
   schema: trialsSchema(undefined),
   schemaFor: (system) => (traitsOf(system.spec).repliesOnConnections ? trialsSchema(system) : undefined),
   after: 'requirements',

@@ -1,6 +1,7 @@
 import { type AppContext, withMinorProgress, withSignal } from '../../../app/context.js';
 import type { RunRequest } from '../../../app/options/run-request.js';
 import type { RunExecutor } from '../../../app/run/execute-runs.js';
+import { ensureParallel } from '../../../app/run/execute-runs.js';
 import type { PlannedRun } from '../../../app/run/plan-runs.js';
 import { performRunTask, type RunSink } from '../../../app/run/run-task.js';
 import { UsageError } from '../../../app/usage-error.js';
@@ -75,6 +76,7 @@ function createWorkerExecutor(
   const identity = { plan, jobs: description.map((job) => [jobDigest(job), job.scenario.document]) };
   return async (sink) => {
     const { signal } = sink;
+    ensureParallel(sink.tasks);
     try {
       const jobRequest = { kind: 'conform', description, plan, identity };
       return await coordinateJob(workers, jobRequest, context, signal, (job) => collectRuns(job, sink, context));

@@ -28,7 +28,7 @@ import { findingIdOf, listFindingIds } from '../../../../../checkers/core/findin
 import { concludeObligations } from '../../../../../checkers/core/obligations/conclude.js';
 import { isBlocking, type Obligation } from '../../../../../checkers/core/obligations/obligation.js';
 import { createOutputDirectory, writeOutputFile } from '../../../../app/reports/output-paths.js';
-import type { RepetitionPolicy } from '../../../../app/run/confirm-run.js';
+import type { RunSharing } from '../../../../app/run/performer.js';
 import { formatScenarioFor } from '../../../../app/scenario-files.js';
 import type { History } from '../../../../history/history.js';
 import type { TrialTest } from '../../../../history/trial-events.js';
@@ -91,7 +91,7 @@ export function findNewFinding(screened: RunResult, known: readonly string[]): C
 export function chooseFindingToConfirm(
   screened: RunResult,
   finding: ComparisonFinding,
-  { confirmedFindings = [], knownFindings }: RepetitionPolicy,
+  { confirmedFindings = [], knownFindings }: RunSharing,
 ): ComparisonFinding | undefined {
   function isConfirmed(one: ComparisonFinding): boolean {
     const symptom = toSymptom(one);
@@ -123,7 +123,7 @@ export function mergeDataFindings(result: RunResult, screened?: RunResult, known
 }
 
 /** An exit or a failed assertion is named by its message and function. If that name has repeated on new members, so has its cause. */
-function hasOnlyConfirmedFailures({ checks }: RunResult, { confirmed = [] }: RepetitionPolicy): boolean {
+function hasOnlyConfirmedFailures({ checks }: RunResult, { confirmed = [] }: RunSharing): boolean {
   const areNamed = checks.every(({ violations }) => violations.every(({ name }) => name !== undefined));
   const ids = listFindingIds(checks);
   return areNamed && ids.length > 0 && ids.every((id) => confirmed.includes(id));
@@ -133,7 +133,7 @@ function hasOnlyConfirmedFailures({ checks }: RunResult, { confirmed = [] }: Rep
 export async function confirmFinding(
   screened: RunResult,
   options: ScenarioRunOptions,
-  { sessions, ...policy }: RepetitionPolicy & { sessions?: SessionPool | undefined },
+  { sessions, ...policy }: RunSharing & { sessions?: SessionPool | undefined },
 ): Promise<RunResult | undefined> {
   const newFinding = findNewFinding(screened, policy.knownFindings ?? []);
   const reported = newFinding ?? findComparisonFinding(screened.checks);

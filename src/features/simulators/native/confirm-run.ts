@@ -1,66 +1,67 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { listFindingIds } from '../../../checkers/core/finding-id.js';
-import { concludeIncomplete } from '../../../checkers/core/obligations/conclude.js';
-import type { Symptom } from '../../features/services/report/causes.js';
-import { discardPooledProcesses } from '../../features/simulators/lockstep/pool.js';
-import { hasNativeNodes } from '../../features/simulators/native/native-nodes.js';
-import {
-  allowSnapshots,
-  hasUntestedSnapshot,
-  isRestored,
-  reviewSnapshots,
-} from '../../features/simulators/native/snapshot-runs.js';
-import { formatCallDifference } from '../../features/simulators/native/traced-runs.js';
-import { recordInterruptibly } from '../../features/simulators/record-interruptibly.js';
-import { escapeTerminal } from '../../report/escape.js';
-import { firstDivergence } from '../../run/divergence.js';
-import { searchHostOf } from '../../run/host-traits.js';
-import { traceDivergence } from '../../run/launcher.js';
-import type { RunResult } from '../../run/result.js';
-import { runScenario } from '../../run/run.js';
-import type { ScenarioRunOptions } from '../../run/run-options.js';
-import type { Scenario } from '../../scenario/scenario.js';
-import type { AppContext } from '../context.js';
+import { listFindingIds } from '../../../../checkers/core/finding-id.js';
+import { concludeIncomplete } from '../../../../checkers/core/obligations/conclude.js';
+import type { AppContext } from '../../../app/context.js';
+import type { ActiveRun, PerformedRun, Performer, RunSharing } from '../../../app/run/performer.js';
+import { LinkLimitError } from '../../../hosts/sim/not-simulable-error.js';
+import { escapeTerminal } from '../../../report/escape.js';
+import { firstDivergence } from '../../../run/divergence.js';
+import { searchHostOf } from '../../../run/host-traits.js';
+import type { RunResult } from '../../../run/result.js';
+import { hasFailedRun } from '../../../run/result.js';
+import { runScenario } from '../../../run/run.js';
+import type { ScenarioRunOptions } from '../../../run/run-options.js';
+import { hasUserPrograms } from '../../../run/user-programs.js';
+import type { Scenario } from '../../../scenario/scenario.js';
+import { discardPooledProcesses } from '../lockstep/pool.js';
+import { recordInterruptibly } from '../record-interruptibly.js';
+import { hasNativeNodes } from './native-nodes.js';
+import { reportSlowStartups } from './slow-startups.js';
+import { allowSnapshots, hasUntestedSnapshot, isDueToSnapshots, isRestored, reviewSnapshots } from './snapshot-runs.js';
+import { formatCallDifference, traceSystemCalls } from './traced-runs.js';
 
 /**
  * Something may escape the native simulator, and a snapshot may change a run. One repetition shows both, so a run is simulated
  * at most twice unless the two differ.
  */
 
-/** Which native runs are repeated. By default, those that fail. */
-export interface RepetitionPolicy {
-  /** Findings that an earlier run has confirmed. A run that has only these is not repeated. */
-  confirmed?: readonly string[] | undefined;
-  /** The same for the comparison. */
-  confirmedFindings?: readonly Symptom[] | undefined;
-  /** The findings of this scenario that a baseline lists with their data. Any other is confirmed in their place. */
-  knownFindings?: readonly string[] | undefined;
-  /** Repeats the run even if it passes. */
-  isSampled?: boolean | undefined;
-}
+/** Any simulation of the user's programs may end up native. */
+export const nativePerformer: Performer = {
+  name: 'native',
+  appliesTo: ({ scenario, isSimulated }) => isSimulated && hasUserPrograms(scenario),
+  perform: performFromSnapshots,
+  confirm: async ({ hooks, context }, performed) =>
+    performed.isConfirmed
+      ? performed
+      : { ...performed, ...(await confirmRun(performed.result, performed.options, hooks, context)) },
+};
 
-export interface ConfirmedRun {
-  result: RunResult;
-  /** Set if another repetition would show nothing new. */
-  isConfirmed: boolean;
-}
-
-export function hasFailedRun({ verdict, unmet }: RunResult): boolean {
-  return verdict.verdict === 'fail' || unmet.length > 0;
+/** If the simulator refuses a restored program, repeats the run without snapshots. */
+async function performFromSnapshots(
+  run: ActiveRun,
+  usual: (run: ActiveRun) => Promise<PerformedRun>,
+): Promise<PerformedRun> {
+  const snapshots = run.hooks.sharesStartups ? allowSnapshots(run.scenario, 'dated') : undefined;
+  const performed = await usual({ ...run, options: { ...run.options, snapshots } }).catch((error) => {
+    if (!isDueToSnapshots(error, snapshots) || error instanceof LinkLimitError) throw error;
+    reviewSnapshots(snapshots, false);
+    return usual(run);
+  });
+  reportSlowStartups(run.context);
+  return performed;
 }
 
 /** Repeats a native run if that is due. A failure that does not repeat loses its verdict. `options` are those of the run. */
-export async function confirmRun(
+async function confirmRun(
   result: RunResult,
   options: ScenarioRunOptions,
-  policy: RepetitionPolicy,
+  policy: RunSharing,
   context: AppContext,
-): Promise<ConfirmedRun> {
-  const { scenario, host, history, broken } = result;
+): Promise<Pick<PerformedRun, 'result' | 'isConfirmed'>> {
+  const { scenario, history, broken } = result;
   const { signal, snapshots } = options;
-  if (host !== 'sim' || !hasNativeNodes(scenario) || history === undefined || signal?.aborted)
-    return { result, isConfirmed: false };
+  if (!hasNativeNodes(scenario) || history === undefined || signal?.aborted) return { result, isConfirmed: false };
   const hasFailed = hasFailedRun(result);
   const findings = listFindingIds(result.checks);
   const isKnown = result.unmet.length === 0 && findings.every((id) => policy.confirmed?.includes(id));
@@ -88,7 +89,7 @@ export async function confirmRun(
   }
   // The caller repeats a pass again, and explains the difference.
   if (!hasFailed) return { result, isConfirmed: false };
-  const traced = traceDivergence(scenario, { seed: scenario.seed, ...divergence });
+  const traced = traceSystemCalls(scenario, { seed: scenario.seed, ...divergence });
   context.onNotice(['Note: the run did not repeat.', ...formatCallDifference(traced)].join('\n'));
   const because = `the native simulator could not repeat this run: a second one differs at event #${divergence.row} (see docs/simulator.md#what-it-cannot-see)`;
   const verdict = concludeIncomplete(because);

@@ -1,8 +1,8 @@
-import { ensureOutputFile } from '../../../app/reports/output-kinds.js';
-import type { HostChoice } from '../../../app/run/host-choice.js';
-import { UsageError } from '../../../app/usage-error.js';
-import type { Scenario } from '../../../scenario/scenario.js';
-import { membersOf } from '../members/section.js';
+import { testbedOf } from '../../run/testbed.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import { ensureOutputFile } from '../reports/output-kinds.js';
+import { UsageError } from '../usage-error.js';
+import type { HostChoice } from './host-choice.js';
 
 /** Throws UsageError unless the runs are one simulation with sockets, and the file can be written. */
 export function ensurePcapPossible(
@@ -19,7 +19,7 @@ export function ensurePcapPossible(
     throw new UsageError(
       (nameOf) => `${nameOf('--pcap')} captures the simulator's network, so it requires ${nameOf('--sim')}.`,
     );
-  if (membersOf(scenario) === undefined) throw noSocketsError(scenario.system);
+  if (!testbedOf(scenario).setup.hasPackets(scenario)) throw noSocketsError(scenario.system);
   ensureOutputFile('--pcap', file, 'pcap');
 }
 

@@ -1,0 +1,96 @@
+import type { Report } from '../../report/report.js';
+import type { RunResult } from '../../run/result.js';
+import type { RecordedSimulation, ScenarioRunOptions } from '../../run/run-options.js';
+import type { RunProgress } from '../../run/runner/progress.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import type { AppContext } from '../context.js';
+import type { RunRequest } from '../options/run-request.js';
+
+/**
+ * Surrounds the runs that use a feature's key or flag, for example to reuse their servers or to repeat them. A run is first performed,
+ * and then confirmed. In both stages, the performers of later features surround those of earlier ones.
+ */
+export interface Performer {
+  name: string;
+  appliesTo(run: Pick<ActiveRun, 'scenario' | 'hooks'> & { isSimulated: boolean }): boolean;
+  perform?(run: ActiveRun, usual: (run: ActiveRun) => Promise<PerformedRun>): Promise<PerformedRun>;
+  /** May run the scenario or others again, and returns the run to report. */
+  confirm?(run: ActiveRun, performed: PerformedRun, usual: ConfirmRun): Promise<PerformedRun>;
+  /** Set if it starts workers of its own, so that the run must not be hosted. */
+  startsWorkers?: boolean;
+  /** Stops what it has kept running for the later runs of a worker. */
+  close?(): Promise<void>;
+}
+
+export type ConfirmRun = (run: ActiveRun, performed: PerformedRun) => Promise<PerformedRun>;
+
+export interface ActiveRun {
+  scenario: Scenario;
+  options: ScenarioRunOptions;
+  request: RunRequest;
+  context: AppContext;
+  hooks: RunHooks;
+}
+
+export interface PerformedRun {
+  result: RunResult;
+  /** Those that the run has had. */
+  options: ScenarioRunOptions;
+  /** Set if another repetition would show nothing new. */
+  isConfirmed: boolean;
+  /** The time that the run has taken elsewhere. */
+  recordedSeconds: number;
+  /** The arguments of the command that repeats it, if it is not the planned run. */
+  again?: readonly string[];
+  amendReport?(report: Report, result: RunResult): Report;
+}
+
+/** How a run depends on the others of its command. It is plain data, so that it can go to a worker. A performer's feature may add fields. */
+export interface RunSharing {
+  /** Set if other runs follow, which repays saving the programs' start-ups. */
+  sharesStartups?: boolean | undefined;
+  /** Findings that an earlier run has confirmed. A run that has only these is not repeated. */
+  confirmed?: readonly string[] | undefined;
+  /** The findings of this scenario that a baseline lists with their data. Any other is confirmed in their place. */
+  knownFindings?: readonly string[] | undefined;
+  /** Asks for a repetition even if the run passes. */
+  isSampled?: boolean | undefined;
+  /** Set if a worker must not show the run's progress, because the command's own process shows that of another. */
+  isQuiet?: boolean | undefined;
+}
+
+/** Lets a command add to the progress line and the report of a run in this process. */
+export interface RunHooks extends RunSharing {
+  /** The longest time between progress lines when the output is not a terminal. */
+  logIntervalMs?: number;
+  /** Returns the text of the progress line, or undefined for the usual one. */
+  describeProgress?(progress: RunProgress): string | undefined;
+  /** Returns the report to use. It is called before verdict.json is written. */
+  amendReport?(report: Report, result: RunResult): Report;
+  /** Returns the run as it has been performed elsewhere, or throws the error that it met. */
+  recorded?(): RecordedSimulation;
+  /** Set if a search has already shown that the run repeats. */
+  isConfirmed?: boolean;
+}
+
+/** The core has no performers. */
+export const PERFORMERS: Readonly<Record<string, Performer>> = {};
+
+export function listPerformers(run: Parameters<Performer['appliesTo']>[0]): Performer[] {
+  return Object.values(PERFORMERS).filter((performer) => performer.appliesTo(run));
+}
+
+/** Calls `plain` within the performers that apply to the run, and has them confirm its result. */
+export async function withPerformers(
+  run: ActiveRun,
+  plain: (run: ActiveRun) => Promise<PerformedRun>,
+): Promise<PerformedRun> {
+  let performAll = plain;
+  let confirmAll: ConfirmRun = async (_run, performed) => performed;
+  for (const { perform, confirm } of listPerformers({ ...run, isSimulated: run.options.host.kind === 'sim' })) {
+    const [usualPerform, usualConfirm] = [performAll, confirmAll];
+    if (perform) performAll = (given) => perform(given, usualPerform);
+    if (confirm) confirmAll = (given, performed) => confirm(given, performed, usualConfirm);
+  }
+  return confirmAll(run, await performAll(run));
+}

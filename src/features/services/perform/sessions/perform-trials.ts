@@ -1,0 +1,69 @@
+import type { ActiveRun, ConfirmRun, PerformedRun, RunHooks } from '../../../../app/run/performer.js';
+import { rerunArguments } from '../../../../app/run/run-one.js';
+import type { Report } from '../../../../report/report.js';
+import type { RunResult } from '../../../../run/result.js';
+import { publishWork } from '../../../../support/work-channel.js';
+import { trialsOf } from '../../definition/trials.js';
+import type { Symptom } from '../../report/causes.js';
+import { confirmFinding, mergeDataFindings } from './confirm-finding.js';
+import type { SessionPool } from './session-pool.js';
+import { createSessionPool } from './session-pool.js';
+import { makeRoomFor, recordOnSharedMembers } from './shared-run.js';
+
+declare module '../../../../app/run/performer.js' {
+  interface RunSharing {
+    /** Lets scenarios with trials share the members of the process that runs them. */
+    sharesMembers?: boolean;
+    /** The findings of the comparison that an earlier run has confirmed. */
+    confirmedFindings?: readonly Symptom[] | undefined;
+  }
+
+  interface RunHooks {
+    /** The members that the command keeps running in its own process. */
+    sessions?: SessionPool;
+  }
+}
+
+let workerSessions: SessionPool | undefined;
+
+function sessionsOf({ sessions, sharesMembers }: RunHooks): SessionPool | undefined {
+  return sessions ?? (sharesMembers ? (workerSessions ??= createSessionPool()) : undefined);
+}
+
+export async function closeWorkerSessions(): Promise<void> {
+  await workerSessions?.close();
+}
+
+export async function performTrials(
+  run: ActiveRun,
+  usual: (run: ActiveRun) => Promise<PerformedRun>,
+): Promise<PerformedRun> {
+  const { scenario, options, hooks } = run;
+  const trials = trialsOf(scenario);
+  if (trials !== undefined) publishWork({ stage: trials.races.length > 0 ? 'races' : 'faults' });
+  const shared = await recordOnSharedMembers(scenario, sessionsOf(hooks), options);
+  if (shared !== undefined) return usual({ ...run, hooks: { ...hooks, recorded: () => shared } });
+  await makeRoomFor(scenario, sessionsOf(hooks), options);
+  return usual(run);
+}
+
+export async function confirmTrials(run: ActiveRun, performed: PerformedRun, usual: ConfirmRun): Promise<PerformedRun> {
+  const { options, request, hooks } = run;
+  const alone = await confirmFinding(performed.result, options, { ...hooks, sessions: sessionsOf(hooks) });
+  const screened = alone && performed.result;
+
+  function amendReport(report: Report, result: RunResult): Report {
+    const skipsCheckers = trialsOf(result.scenario) !== undefined && request.checkers.length > 0;
+    const dataFindings = mergeDataFindings(result, screened, hooks.knownFindings);
+    return {
+      ...report,
+      ...(skipsCheckers && { remarks: [...(report.remarks ?? []), 'added checkers do not run on trials'] }),
+      ...(dataFindings.length > 0 && { dataFindings }),
+      ...(screened && { file: screened.scenario.file, findingFile: result.scenario.file }),
+    };
+  }
+
+  if (alone === undefined) return usual(run, { ...performed, amendReport });
+  const again = rerunArguments({ scenario: alone.scenario, hostChoice: options.host }, request);
+  return usual(run, { ...performed, result: alone, isConfirmed: true, again, amendReport });
+}
