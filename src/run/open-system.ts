@@ -91,7 +91,7 @@ export function fromPortableScenario(scenario: PortableScenario): Scenario {
     name,
     withSharedParts(plan, definition.plans?.[name]),
   ]);
-  return { ...scenario, definition, plans: Object.fromEntries(plans) };
+  return { ...scenario, definition, ...(scenario.plans && { plans: Object.fromEntries(plans) }) };
 }
 
 /** Each message to a worker brings a new copy of what a plan has from the system, but caches know those parts by their identity. */

@@ -29,8 +29,6 @@ export interface Section<Plan = unknown> {
   hasCommands?: boolean;
   /** What the section decides in place of the scenario's own keys. */
   fixed?: Partial<Pick<Scenario, 'config' | 'checks' | 'simulator'>>;
-  /** What holds unless the scenario has the key. */
-  defaults?: Pick<Scenario, 'steps'>;
   /** Returns the names that the section adds for faults and steps. It is called before those are resolved. */
   declare?(document: ScenarioDocument, system: System | undefined, config: Scenario['config'] | undefined): AddedNames;
   /** The plan must be plain data, so that it can go to a worker. The value may have errors: see `document.isValid`. */

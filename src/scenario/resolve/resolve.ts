@@ -18,6 +18,7 @@ import { resolveEmits } from './emits.js';
 import { checkFaultsInEpisodes, resolveFaults, whyNoWipe } from './faults.js';
 import { findRequiredFeatures, hasResharding } from './features.js';
 import { resolveFinally } from './final-states.js';
+import type { KnownNames } from './known-names.js';
 import { withMovingClients } from './moving-clients.js';
 import { resolveNodeIds, resolveNodes } from './nodes.js';
 import { listGivenRequests, validateGiven } from './references.js';
@@ -36,8 +37,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     ? registries.systems[String(value.system)]
     : undefined;
   const traits = traitsOf(system?.spec);
-  const members = system?.spec.members;
-  const nodes = resolveNodeIds(document, traits, members);
+  const nodes = resolveNodeIds(document, traits, system?.spec.members);
   const hasAdmin = hasResharding(document);
   const clients = [...resolveClientIds(document, nodes), ...(hasAdmin ? [ADMIN_CLIENT] : [])];
   const sections = listSections(document, system);
@@ -50,26 +50,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
   const clusters = () => accounts && accountsByCluster(accounts, holders);
   const workload = document.isValid(['workload']) ? resolveWorkload(document, system, nodes, clusters) : undefined;
   const roles = system === undefined ? {} : rolesOf({ spec: system.spec, ...(groups && { groups }) });
-  const added: AddedNames = Object.assign({}, ...sections.map((one) => one.declare?.(document, system, config)));
-  const names = {
-    nodes: [...nodes, ...(members?.others ?? [])],
-    clients,
-    roles: Object.keys(roles),
-    services: traits.services,
-    areRolesUnknown: system?.groups !== undefined && groups === undefined,
-    messages: system === undefined ? [] : [...new Set([...Object.keys(system.spec.messages), 'error'])],
-    events:
-      system === undefined
-        ? []
-        : [...Object.keys(system.spec.events), NODE_KINDS.timer, NODE_KINDS.synced, ...INVARIANT_KINDS],
-    allowsUndeclaredNames: traits.allowsUndeclaredNames,
-    partitionsDrop: traits.partitionsDrop,
-    host: value.host,
-    groups: {},
-    ...added,
-    undeclared: { ...added.undeclared, wipe: whyNoWipe(document, system) },
-    traits,
-  };
+  const names = listKnownNames(document, system, sections, { nodes, clients, config, groups, roles });
   const features = findRequiredFeatures(document, system);
   const givenEntries = 'given' in value && document.isValid(['given']) ? (value.given as GivenList) : [];
   const given = listGivenRequests(givenEntries, system?.operations).map(
@@ -80,20 +61,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     earlier: new Set(given.flatMap(({ operation }, i) => [operation, `${GIVEN_CLIENT}-${i + 1}`])),
     known: names,
     roles,
-    reserved: [
-      HARNESS,
-      names.nodes,
-      clients,
-      names.roles,
-      names.messages,
-      names.events,
-      // The faults of an outside system reserve their names only in scenarios that have one, and an operator's never do.
-      Object.values(registries.faults).flatMap(({ name, outside }) =>
-        (outside && !names.outside) || isOperatorKind(name) ? [] : name,
-      ),
-      names.outside?.faults ?? [],
-      names.outside?.proxies ?? [],
-    ].flat(),
+    reserved: listReservedNames(names, registries),
     system,
     nodes,
     accounts: accounts ?? [],
@@ -141,8 +109,8 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     config: config ?? {},
     ...(given.length > 0 && { given }),
     ...(workload && { workload }),
-    ...Object.assign({}, ...sections.map(({ defaults }) => defaults)),
-    ...(steps && { steps }),
+    // A section that drives the run starts from the state after the steps, even if there are none.
+    ...((steps || sections.some(({ listRequests }) => listRequests)) && { steps: steps ?? [] }),
     ...(features.length > 0 && { features }),
     ...resolveRequirements(document, current),
     ...(emits && { emits }),
@@ -151,7 +119,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     faults,
     ...(tolerates && { tolerates }),
     ...(simulator && { simulator }),
-    plans,
+    ...(Object.keys(plans).length > 0 && { plans }),
     checks,
     expect: resolveExpectation(document, checks),
     ...(targets && { targets }),
@@ -167,6 +135,62 @@ const DEFAULT_INBOX = 2e6;
 /** The clients of an isolated member must get to send several requests during one partition. */
 const SHORT_TIMEOUT = 2e9;
 const DEFAULT_LIMITS: ScenarioLimits = { quiet: 500e6, settle: 30e9, timeout: 5e9, start: 10e9 };
+
+interface Deployment {
+  nodes: readonly string[];
+  clients: readonly string[];
+  /** Undefined if the configuration has errors, and so is `groups`. */
+  config: Scenario['config'] | undefined;
+  groups: object | undefined;
+  roles: object;
+}
+
+function listKnownNames(
+  document: ScenarioDocument,
+  system: System | undefined,
+  sections: readonly Section[],
+  { nodes, clients, config, groups, roles }: Deployment,
+): KnownNames {
+  const traits = traitsOf(system?.spec);
+  const added: AddedNames = Object.assign({}, ...sections.map((one) => one.declare?.(document, system, config)));
+  return {
+    nodes: [...nodes, ...(system?.spec.members?.others ?? [])],
+    clients,
+    roles: Object.keys(roles),
+    services: traits.services,
+    areRolesUnknown: system?.groups !== undefined && groups === undefined,
+    messages: system === undefined ? [] : [...new Set([...Object.keys(system.spec.messages), 'error'])],
+    events:
+      system === undefined
+        ? []
+        : [...Object.keys(system.spec.events), NODE_KINDS.timer, NODE_KINDS.synced, ...INVARIANT_KINDS],
+    allowsUndeclaredNames: traits.allowsUndeclaredNames,
+    partitionsDrop: traits.partitionsDrop,
+    host: document.value.host,
+    groups: {},
+    ...added,
+    undeclared: { ...added.undeclared, wipe: whyNoWipe(document, system) },
+    traits,
+  };
+}
+
+/** Returns the names that a step cannot define with `as`. */
+function listReservedNames(names: KnownNames, registries: CompleteRegistries): string[] {
+  return [
+    HARNESS,
+    names.nodes,
+    names.clients,
+    names.roles ?? [],
+    names.messages,
+    names.events,
+    // The faults of an outside system reserve their names only in scenarios that have one, and an operator's never do.
+    Object.values(registries.faults).flatMap(({ name, outside }) =>
+      (outside && !names.outside) || isOperatorKind(name) ? [] : name,
+    ),
+    names.outside?.faults ?? [],
+    names.outside?.proxies ?? [],
+  ].flat();
+}
 
 function resolvePlans(document: ScenarioDocument, sections: readonly Section[], known: SectionContext) {
   const plans = sections.map((section) => [section.name, section.resolve(document, known)] as const);

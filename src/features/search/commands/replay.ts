@@ -28,7 +28,7 @@ import { renderTerminalReport } from '../../../report/terminal/terminal-report.j
 import { openScenario, parseRecordedScenario } from '../../../run/open-scenario.js';
 import { withActivity } from '../../../support/activity.js';
 import { listPlaceholders } from '../../../support/secret-placeholders.js';
-import { type InspectionFlags, inspectRun } from '../../clusters/setup/inspect-run.js';
+import { type InspectionFlags, inspectRun } from '../replay/inspect-run.js';
 import { type ReplayResult, replayRecordedRun } from '../replay/replay.js';
 import type { ReplayDifference } from '../replay/replay-nodes.js';
 import {

@@ -43,8 +43,6 @@ export const trialsSection: Section<ScenarioTrials> = {
   replacesWorkload: true,
   // Any other check would see acknowledged requests undone.
   fixed: { checks: ['compare', 'protocol'].map((name) => ({ name, options: {}, named: false })) },
-  // The steps prepare the state that each trial starts from.
-  defaults: { steps: [] },
   listRequests: listTrialRequests,
   resolve: (document, known) => (document.isValid(['trials']) ? resolveTrials(document, known) : undefined),
 };

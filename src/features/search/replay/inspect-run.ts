@@ -9,15 +9,15 @@ import { formatTimestamp } from '../../../report/format.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { withActivity } from '../../../support/activity.js';
 import { joinWithAnd } from '../../../support/format-text.js';
-import { compareEvents } from '../../search/replay/replay.js';
-import type { RecordedRun } from '../../search/replay/replay-with-programs.js';
-import type { Inspection } from '../adapter/api/inspection.js';
-import { TemplateError } from '../adapter/api/member-template.js';
-import { planMembers } from '../members/cluster-layout.js';
-import { membersOf } from '../members/section.js';
-import { INSPECTION_TIMEOUT } from '../simulated/inspection.js';
-import { prepareSimulatedMembers } from '../testbed/members-setup.js';
-import { type InspectedRun, inspectInSimulation, type RunMoment } from './inspect.js';
+import type { Inspection } from '../../clusters/adapter/api/inspection.js';
+import { TemplateError } from '../../clusters/adapter/api/member-template.js';
+import { planMembers } from '../../clusters/members/cluster-layout.js';
+import { membersOf } from '../../clusters/members/section.js';
+import { type InspectedRun, inspectInSimulation, type RunMoment } from '../../clusters/setup/inspect.js';
+import { INSPECTION_TIMEOUT } from '../../clusters/simulated/inspection.js';
+import { prepareSimulatedMembers } from '../../clusters/testbed/members-setup.js';
+import { compareEvents } from './replay.js';
+import type { RecordedRun } from './replay-with-programs.js';
 
 export interface InspectionFlags {
   at?: string;
