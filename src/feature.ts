@@ -1,7 +1,6 @@
 import type { Checker } from '../checkers/core/checker.js';
 import { CHECKERS } from '../checkers/registry.js';
-import type { Performer } from './app/run/performer.js';
-import { PERFORMERS } from './app/run/performer.js';
+import { type Performer, PERFORMERS } from './app/run/performer.js';
 import type { RunExplainer } from './app/run/run-report.js';
 import { SCENARIO_BUILDERS, type ScenarioBuilder } from './app/run/scenario-builder.js';
 import { MODEL_ADAPTERS, type ModelAdapter } from './app/user-model.js';
@@ -11,10 +10,11 @@ import { COMMANDS, type CommandRow } from './cli/command-table.js';
 import { NODE_EXAMPLES, type NodeExamples } from './cli/starters/node-examples.js';
 import { LOG_FORMATS, type LogFormat } from './history/logs/read-log.js';
 import { EXPLAINERS } from './report/explainer.js';
+import { SECTION_DRIVERS, type SectionDriver } from './run/drivers/section-driver.js';
 import type { Fault } from './run/faults/fault.js';
 import { FAULTS } from './run/faults/registry.js';
-import type { Launcher } from './run/launcher.js';
-import { LAUNCHERS } from './run/launcher.js';
+import { type Launcher, LAUNCHERS } from './run/launcher.js';
+import { HARNESS_SERVICES, type HarnessService } from './run/relay/services.js';
 import { TESTBEDS, type Testbed } from './run/testbed.js';
 import { SECTIONS, type Section } from './scenario/section.js';
 import { SYSTEM_SECTIONS, type SystemSection } from './scenario/system-file/section.js';
@@ -40,6 +40,8 @@ export interface Feature {
   testbeds?: readonly Testbed[];
   launchers?: readonly Launcher[];
   performers?: readonly Performer[];
+  sectionDrivers?: readonly SectionDriver[];
+  harnessServices?: readonly HarnessService[];
   sections?: readonly Section[];
   systemSections?: readonly SystemSection[];
 }
@@ -60,6 +62,8 @@ const CATALOG: { [Table in TableName]: Readonly<Record<string, NonNullable<Featu
   testbeds: TESTBEDS,
   launchers: LAUNCHERS,
   performers: PERFORMERS,
+  sectionDrivers: SECTION_DRIVERS,
+  harnessServices: HARNESS_SERVICES,
   sections: SECTIONS,
   systemSections: SYSTEM_SECTIONS,
 };

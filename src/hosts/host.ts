@@ -1,7 +1,3 @@
-import type { WireListener } from '../features/clusters/capture/live-decoding.js';
-import type { MemberHost } from '../features/clusters/members/member-host.js';
-import type { ProgramHost } from '../features/courses/program/program-host.js';
-import type { RoutePorts } from '../features/simulators/network/routes.js';
 import type { LazyJson } from '../history/json/lazy-json.js';
 import type { RecordedStall } from '../history/stall-events.js';
 import type { RouteTraffic } from '../history/traffic-events.js';
@@ -17,10 +13,6 @@ import type { Timer } from './node-api/program.js';
 export interface Host {
   /** `nats` stands for OS processes, also for those that use stdio. */
   readonly kind: 'sim' | 'nats';
-  /** Present if the system has `members`. Its nodes are then the adapters of the members with the same names. */
-  readonly members?: MemberHost | undefined;
-  /** Present if the only node is a whole program. */
-  readonly program?: ProgramHost | undefined;
   /** Returns monotonic real or virtual time since the host was created, in ns. */
   now(): number;
   /** Calls `action` at `time` (ns) or as soon as possible afterward. Actions with equal times run in call order. */
@@ -78,11 +70,6 @@ export interface HostListener {
   printed?(node: string, incarnation: number, text: string): void;
   /** A goroutine of a simulated node has begun to stall. */
   stalled?(node: string, incarnation: number, stall: RecordedStall): void;
-  /** A simulated machine is sending a packet to another. */
-  packetSent?: RoutePorts['decide'];
-  hasTotalLoss?: RoutePorts['hasTotalLoss'];
-  /** Called only if the simulator `decodesTraffic`, or if real members have proxies. */
-  wireMessage?: WireListener;
   /** Reports what simulated machines have sent over TCP and UDP since the last call. */
   traffic?(routes: RouteTraffic[]): void;
   /** The harness itself failed, so the run cannot produce a verdict. */

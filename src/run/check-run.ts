@@ -11,14 +11,12 @@ import {
 } from '../../checkers/core/run-checkers.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
 import { SYSTEMS } from '../banks/registry.js';
-import { checkProgramRun } from '../features/courses/program/check-program.js';
-import { programOf } from '../features/courses/program/section.js';
-import { trialsOf } from '../features/services/definition/trials.js';
 import { ADMIN_CLIENT } from '../history/event.js';
 import type { History } from '../history/history.js';
 import { rememberHistorySecrets } from '../history/output-masking.js';
 import { traitsOf } from '../history/traits.js';
 import type { Scenario } from '../scenario/scenario.js';
+import { isDrivenBySection } from '../scenario/section.js';
 import { countPlannedOperations } from './drivers/scenario-driver.js';
 import { earlyStopReason, findUnmetExpectations } from './expectations.js';
 import { hasAdminClient } from './header.js';
@@ -32,6 +30,7 @@ import {
   requireExpectedVerdict,
   requireProxiedTraffic,
 } from './scenario-obligations.js';
+import { type Findings, testbedOf } from './testbed.js';
 
 /**
  * Runs the checkers on a recorded run and compares the result with the scenario's expectations. If the run was aborted or
@@ -46,9 +45,8 @@ export function checkRun(
   budget?: TimeBudget,
 ): Pick<RunResult, 'checks' | 'unmet' | 'verdict' | 'asExpected'> {
   const expected = 'fail' in scenario.expect ? scenario.expect : scenario.expect.verdict;
-  const { checks, verdict, unmet } = programOf(scenario)
-    ? { ...checkProgramRun(scenario, history, budget), unmet: [] }
-    : checkOperations(scenario, history, stopped, overrides, onProgress, budget);
+  const usual = () => checkOperations(scenario, history, stopped, overrides, onProgress, budget);
+  const { checks, verdict, unmet } = testbedOf(scenario).check(scenario, history, usual, budget);
   const obligations = requireExpectedVerdict(verdict, expected, checks);
   return { checks, unmet, verdict: { ...verdict, obligations }, asExpected: decide(obligations).verdict === 'pass' };
 }
@@ -60,9 +58,9 @@ function checkOperations(
   overrides: CheckOverrides,
   onProgress: ((text: string) => void) | undefined,
   budget: TimeBudget | undefined,
-): Pick<RunResult, 'checks' | 'unmet' | 'verdict'> {
-  // In trials, another checker would see acknowledged requests undone.
-  const { checkers = [] } = trialsOf(scenario) ? {} : overrides;
+): Findings {
+  // Another checker might see acknowledged requests undone.
+  const { checkers = [] } = isDrivenBySection(scenario) ? {} : overrides;
   const own = ownCheckersOf(scenario.definition);
   const listed = [
     ...scenario.checks.map((check) => ({

@@ -11,6 +11,7 @@ import { createFailureDetector } from './failure-detector.js';
 import { createRunHeader } from './header.js';
 import { SCENARIO_CONTEXT } from './open-scenario.js';
 import { sinkRecorderFactory } from './recording.js';
+import { superviseNodes } from './runner/participants.js';
 import { createRunner } from './runner/runner.js';
 import { builtInProgram } from './user-programs.js';
 
@@ -50,7 +51,7 @@ faults: [${faults}]
       if (time !== undefined) simulator.schedule(time, () => simulator.deliver(node, incarnation, delivery, payload));
     },
   };
-  runner.start(host);
+  runner.start(host, superviseNodes);
   simulator.run(runner.finished);
   const history = parseHistory(sink.bytes(), 'odd');
   const { verdict, checks } = checkRun(scenario, history, runner.silent());

@@ -11,6 +11,7 @@ import { createScenarioDriver } from './drivers/scenario-driver.js';
 import { createRunHeader } from './header.js';
 import { SCENARIO_CONTEXT } from './open-scenario.js';
 import { sinkRecorderFactory } from './recording.js';
+import { superviseNodes } from './runner/participants.js';
 import { createRunner } from './runner/runner.js';
 import { runInSimulation } from './simulate-in-memory.js';
 
@@ -97,7 +98,7 @@ limits: {settle: ${settle}}`;
   const program = createBank(behavior);
   const programs = Object.fromEntries(header.nodes.map((id) => [id, program]));
   const simulator = createSimulator({ seed: 1, programs, inbox: scenario.network.inbox }, runner.listener);
-  runner.start(simulator);
+  runner.start(simulator, superviseNodes);
   simulator.run(runner.finished);
   const result = checkRun(scenario, parseHistory(sink.bytes(), 'test'), runner.broken() ?? runner.silent());
   return { ...result, seconds: simulator.now() / 1e9, summary: `${result.verdict.verdict}: ${result.verdict.because}` };

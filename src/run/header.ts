@@ -1,18 +1,18 @@
+import { basename, isAbsolute } from 'node:path';
 import type { System } from '../banks/system/system.js';
-import { recordedScenarioSource } from '../features/clusters/outside/scenario.js';
-import { programOf } from '../features/courses/program/section.js';
-import type { WholeProgram } from '../features/courses/program/whole-program.js';
-import { listTrialRequests, trialsOf } from '../features/services/definition/trials.js';
 import { ADMIN_CLIENT, GIVEN_CLIENT } from '../history/event.js';
 import { GROUPED_HISTORY_FORMAT, type Header, HISTORY_FORMAT } from '../history/header.js';
 import { REVISION } from '../history/revision.js';
 import { traitsOf } from '../history/traits.js';
 import { usesStdio } from '../hosts/node-api/transport.js';
 import { conditionsOf, faultModelOf } from '../scenario/conditions.js';
-import { type PlannedNode, type Scenario } from '../scenario/scenario.js';
+import type { PlannedNode, Scenario } from '../scenario/scenario.js';
+import { listSectionRequests } from '../scenario/section.js';
 import { VERSION } from '../support/package-root.js';
+import { sectionDriverOf } from './drivers/section-driver.js';
 import { listStepOperations } from './expectations.js';
 import { recordSystem } from './recorded-system.js';
+import { testbedOf } from './testbed.js';
 
 /**
  * Builds the first line of a run's history. A simulation derives `run` from the seed to keep its bytes reproducible.
@@ -23,9 +23,7 @@ export function createRunHeader(
   where: Pick<Header, 'run' | 'host' | 'identities' | 'native' | 'adapterSimulator' | 'timerSlack' | 'date'>,
 ): Header {
   const nodes = scenario.nodes.map((node) => node.id);
-  // Only the input of a whole program describes its bank.
-  const bank = programOf(scenario) ? undefined : system;
-  const groups = bank?.groups?.(scenario.config, nodes);
+  const { accounts, groups } = testbedOf(scenario).describeBank(scenario, system);
   const { harness, services } = traitsOf(system.spec);
   const recorded = recordSystem(system);
   return {
@@ -39,7 +37,7 @@ export function createRunHeader(
     ...recorded,
     ...(scenario.tolerates && { spec: { ...recorded.spec, tolerates: faultModelOf(scenario) } }),
     config: scenario.config,
-    accounts: bank?.accounts(scenario.config, nodes) ?? {},
+    accounts,
     ...(groups && { groups }),
     nodes,
     clients: [
@@ -62,6 +60,16 @@ export function createRunHeader(
   };
 }
 
+/** Returns the scenario's document for the header of its history. */
+export function recordedScenarioSource(scenario: Scenario): unknown {
+  const { system = '' } = Object(scenario.source);
+  // No reader of a history opens this file, and its folder differs between checkouts.
+  const source = isAbsolute(system)
+    ? { ...(scenario.source as object), system: `./${basename(system)}` }
+    : scenario.source;
+  return testbedOf(scenario).maskSource(scenario, source);
+}
+
 /** Returns whether the run needs the client `admin`, which is built in even if the others are the user's program. */
 export function hasAdminClient({ workload, steps = [], live }: Scenario): boolean {
   if (live !== undefined) return live.hasAdmin;
@@ -79,12 +87,12 @@ export function scenarioClients(scenario: Scenario): string[] {
   if (scenario.workload !== undefined) {
     return Array.from({ length: scenario.workload.clients }, (_, index) => `c${index + 1}`);
   }
-  const names = new Set(trialsOf(scenario)?.clients);
+  const names = new Set(sectionDriverOf(scenario)?.listSpareClients(scenario));
   for (const step of scenario.steps ?? []) {
     if ('together' in step) for (const { client } of step.together) names.add(client);
     else if ('client' in step) names.add(step.client);
   }
-  for (const { client } of listTrialRequests(trialsOf(scenario))) names.add(client);
+  for (const { client } of listSectionRequests(scenario)) names.add(client);
   return [...names];
 }
 
@@ -98,17 +106,6 @@ export function listProcessClients(scenario: Scenario): string[] {
   if (scenario.client === undefined) return [];
   const rawSteps = (scenario.steps ?? []).flatMap(listStepOperations).filter(({ raw }) => raw !== undefined);
   return scenarioClients(scenario).filter((id) => rawSteps.every(({ client }) => client !== id));
-}
-
-/** Returns what a host must run if the scenario is of a whole program. */
-export function wholeProgramOf(scenario: Scenario): WholeProgram | undefined {
-  const {
-    nodes: [node],
-  } = scenario;
-  const program = programOf(scenario);
-  return program && 'command' in node!.run
-    ? { ...program, command: node.run.command, inheritEnv: node.run.inheritEnv }
-    : undefined;
 }
 
 /** Returns the IDs of the nodes that use stdio. */

@@ -5,7 +5,8 @@ import { adaptCustomChecker } from '../../checkers/core/custom-checker.js';
 import { CHECKERS, isBuiltInChecker } from '../../checkers/registry.js';
 import { SYSTEMS } from '../banks/registry.js';
 import type { System } from '../banks/system/system.js';
-import type { NodeRun, Scenario } from '../scenario/scenario.js';
+import type { NodeCommand } from '../hosts/process/node-command.js';
+import type { Scenario } from '../scenario/scenario.js';
 import { listPlannedRows } from '../scenario/section.js';
 import { isSystemPath, loadSystemFile } from '../scenario/system-file/load.js';
 import { SYSTEM_SECTIONS } from '../scenario/system-file/section.js';
@@ -51,7 +52,7 @@ export function systemReference({ name, file }: System, folder = '.'): string {
 }
 
 /** Whether a node runs the command from the system's definition, rather than one from a scenario or a flag. */
-export function isSystemCommand({ node }: System, run: NodeRun): boolean {
+export function isSystemCommand({ node }: System, run: NodeCommand): boolean {
   return isDeepStrictEqual(run, node);
 }
 

@@ -1,5 +1,3 @@
-import type { NetworkTap } from '../features/simulators/network/tap.js';
-import type { CapturedTraffic } from '../history/exchange.js';
 import type { Header } from '../history/header.js';
 import type { ExternalNodes, JoinEvent } from '../hosts/process/join/external-nodes.js';
 import type { NodeOutput } from '../hosts/sim/simulator.js';
@@ -25,14 +23,8 @@ export interface ScenarioRunOptions extends TestbedOptions {
   onJoin?(event: JoinEvent): void;
   /** Aborts the run. Its history is sealed as unsettled. */
   signal?: AbortSignal;
-  /** This run as a worker or shared members have performed it. It is saved, and not performed again. */
+  /** This run as a worker or a longer run has performed it. It is saved, and not performed again. */
   recorded?: RecordedSimulation | undefined;
-  /** Decodes and saves the members' traffic even if it passes. */
-  keepsTraffic?: boolean | undefined;
-  /** The file for the packets of a simulation. */
-  pcap?: string | undefined;
-  /** Watches the traffic of real members, which therefore get proxies. */
-  tap?: NetworkTap;
 }
 
 /** A finished run. */
@@ -41,8 +33,8 @@ export interface RecordedSimulation {
   outcome: RunOutcome;
   /** How long it took in real time. */
   seconds: number;
-  /** Decoding is costly, so it is left until the traffic is needed. */
-  readTraffic?(): CapturedTraffic;
+  /** Returns the parts of the outcome that are costly, and were left out until they are needed. */
+  readRest?(): Partial<RunOutcome>;
   /** Present if it has been checked too. The history is then not parsed again. */
   checked?: Pick<RunResult, 'checks' | 'unmet' | 'verdict' | 'asExpected' | 'log'> | undefined;
 }

@@ -2,14 +2,6 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { customAlphabet } from 'nanoid';
 import { concludeIncomplete } from '../../checkers/core/obligations/conclude.js';
-import { hasServerErrorNote } from '../../checkers/core/verdict.js';
-import { openPcapFile } from '../features/clusters/capture/pcap-file.js';
-import { omitStateTraffic, startTrafficCapture, writeTraffic } from '../features/clusters/capture/run-tap.js';
-import { withOutsideSystem } from '../features/clusters/outside/scenario.js';
-import { chooseProxyUse } from '../features/clusters/setup/proxy-use.js';
-import { maskUnlessChecked } from '../features/courses/program/hosts/program-io.js';
-import { trialsOf } from '../features/services/definition/trials.js';
-import { joinTaps, type NetworkTap } from '../features/simulators/network/tap.js';
 import { readHistoryFile } from '../history/io/read.js';
 import { fileSink } from '../history/io/recorder/sinks.js';
 import { LinkLimitError, NotSimulableError } from '../hosts/sim/not-simulable-error.js';
@@ -29,6 +21,7 @@ import { runProcesses, withBroker } from './run-processes.js';
 import { reportProgress } from './runner/progress.js';
 import { advanceInSlices, startSimulation } from './simulate.js';
 import type { InterruptedRun } from './simulation-watch.js';
+import { nodesTestbed, type RealTimeOptions, type RunCleanup, testbedOf } from './testbed.js';
 import { findFaultUnsupportedBy } from './unsupported-faults.js';
 
 const newRunId = customAlphabet('0123456789abcdefghijklmnopqrstuvwxyz', 12);
@@ -50,7 +43,6 @@ export async function runScenario(
   options: ScenarioRunOptions,
   control: RunControl = { driver: createScenarioDriver(scenario) },
 ): Promise<RunResult> {
-  const sim = options.host.kind === 'sim';
   rejectUnsupportedFaults(scenario, options.host);
   const run = nameRun(scenario, options.host);
   const folder = createRunFolder(options.out, scenario, run);
@@ -59,19 +51,15 @@ export async function runScenario(
   const base = { scenario, seed: scenario.seed, host: options.host.kind };
   const cleanups: RunCleanup[] = [];
   const { recorded } = options;
-  const isCaptured = recorded === undefined && (sim || chooseProxyUse(scenario, options.tap !== undefined));
-  const capture = isCaptured ? startTrafficCapture(scenario) : undefined;
+  const testbed = testbedOf(scenario);
+  const evidence = testbed.openEvidence(scenario, options, recorded === undefined ? options.host.kind : 'recorded');
   let hasPassed = false;
   try {
     if (recorded !== undefined) withErrorPath(path, () => writeFileSync(path, recorded.history));
-    const place = {
-      run,
-      folder,
-      tap: joinTaps(capture?.tap, options.tap),
-      afterVerdict: (cleanup: RunCleanup) => cleanups.push(cleanup),
-    };
-    const outcome = recorded?.outcome ?? (await performRun(scenario, options, control, place));
-    writeNodeOutput(folder, outcome.output);
+    const place = { run, folder, afterVerdict: (cleanup: RunCleanup) => cleanups.push(cleanup) };
+    const outcome =
+      recorded?.outcome ?? (await performRun(scenario, { ...options, ...evidence.options }, control, place));
+    writeNodeOutput(folder, outcome.output, testbed);
     const checked = recorded?.checked;
     if (checked !== undefined) return { ...base, history: path, ...outcome, ...checked };
     options.onProgress?.('reading the history');
@@ -86,14 +74,7 @@ export async function runScenario(
       ...checkRun(executed, log, outcome.broken ?? outcome.silent, options.checkOverrides, options.onProgress),
     };
     hasPassed = result.verdict.verdict === 'pass' && result.asExpected;
-    const captured =
-      hasPassed && !options.keepsTraffic && !hasServerErrorNote(result.checks)
-        ? undefined
-        : (outcome.traffic ?? recorded?.readTraffic?.() ?? capture?.decode());
-    if (captured === undefined) return result;
-    const traffic = trialsOf(scenario) ? omitStateTraffic(captured, log) : captured;
-    writeTraffic(folder, traffic, log);
-    return { ...result, traffic };
+    return evidence.save(result, folder, recorded?.readRest);
   } catch (error) {
     // The native simulator repeats such a run under the same name. A live run cannot be repeated.
     if (error instanceof LinkLimitError && isAutomaticSimulator(scenario) && scenario.live === undefined)
@@ -102,6 +83,7 @@ export async function runScenario(
     const verdict = concludeIncomplete(error.message);
     return { ...base, stepRows: [], checks: [], unmet: [], verdict, asExpected: false, broken: error.message };
   } finally {
+    evidence.close();
     for (const cleanup of cleanups) await cleanup(!hasPassed && options.signal?.aborted !== true);
   }
 }
@@ -110,15 +92,9 @@ export function nameRun({ seed }: Scenario, host: ScenarioRunOptions['host']): s
   return host.kind === 'sim' ? `seed-${seed}` : newRunId();
 }
 
-export type RunCleanup = (needsEvidence: boolean) => Promise<void>;
-
-interface RunPlace {
+interface RunPlace extends Pick<RealTimeOptions, 'folder' | 'afterVerdict'> {
   /** See `nameRun`. */
   run: string;
-  folder: string;
-  tap: NetworkTap | undefined;
-  /** Receives what must be called when the caller knows whether the members' files are worth keeping. */
-  afterVerdict(cleanup: RunCleanup): void;
 }
 
 /** Runs a scenario without checking it. Throws RunNotStartedError or NotSimulableError. */
@@ -126,15 +102,13 @@ export function performRun(
   scenario: Scenario,
   options: ScenarioRunOptions,
   control: RunControl,
-  { run, folder, tap, afterVerdict }: RunPlace,
+  { run, folder, afterVerdict }: RunPlace,
 ): Promise<RunOutcome> {
-  const { signal, onProgress } = options;
   const path = join(folder, HISTORY_FILE);
-  if (options.host.kind === 'sim') return runSimulated(scenario, path, options, control, tap);
-  const proxyUse = chooseProxyUse(scenario, options.tap !== undefined);
-  return withOutsideSystem(scenario, { folder, proxyUse, signal, onProgress, afterVerdict }, (outside) =>
+  if (options.host.kind === 'sim') return runSimulated(scenario, path, options, control);
+  return testbedOf(scenario).withRealTime(scenario, { ...options, folder, afterVerdict }, (attach) =>
     withBroker(scenario, run, options, (broker) =>
-      runProcesses(scenario, { run, folder, path, outside, broker, tap }, options, control),
+      runProcesses(scenario, { run, folder, path, attach, broker }, options, control),
     ),
   );
 }
@@ -144,7 +118,7 @@ export function writeUncheckedRun({ scenario, recorded }: InterruptedRun, out: s
   const folder = createRunFolder(out, scenario, `seed-${scenario.seed}`);
   const path = join(folder, HISTORY_FILE);
   withErrorPath(path, () => writeFileSync(path, recorded.history));
-  writeNodeOutput(folder, recorded.outcome.output);
+  writeNodeOutput(folder, recorded.outcome.output, testbedOf(scenario));
   return folder;
 }
 
@@ -156,19 +130,18 @@ function rejectUnsupportedFaults(scenario: Scenario, host: ScenarioRunOptions['h
 async function runSimulated(
   scenario: Scenario,
   path: string,
-  { onProgress, onNotice, signal, pcap, snapshots }: ScenarioRunOptions,
+  options: ScenarioRunOptions,
   { driver, wrapRecorder = (recorder) => recorder, onStart, whileIdle }: RunControl,
-  trafficTap: NetworkTap | undefined,
 ): Promise<RunOutcome> {
-  const pcapFile = pcap === undefined ? undefined : openPcapFile(pcap);
-  const tap = joinTaps(trafficTap, pcapFile?.tap);
+  const { onProgress, signal } = options;
   const sink = fileSink(path);
   try {
-    const simulation = startSimulation(scenario, (header) => wrapRecorder(sinkRecorderFactory(sink, header)), driver, {
-      tap,
-      snapshots,
-      onNotice,
-    });
+    const simulation = startSimulation(
+      scenario,
+      (header) => wrapRecorder(sinkRecorderFactory(sink, header)),
+      driver,
+      options,
+    );
     onStart?.({
       path,
       header: simulation.header,
@@ -190,8 +163,6 @@ async function runSimulated(
     // The history stays unsealed, so that it can never pass a later check.
     if (error instanceof NotSimulableError) sink.close();
     throw error;
-  } finally {
-    pcapFile?.close();
   }
 }
 
@@ -212,9 +183,10 @@ function createRunFolder(out: string, scenario: Scenario, run: string): string {
 }
 
 /** Saves the output of simulated programs in a run's folder, as `<node>.<incarnation>.log`. */
-export function writeNodeOutput(folder: string, output: readonly NodeOutput[] = []): void {
-  for (const { node, incarnation, text, file = `${node}.${incarnation}.log` } of output) {
-    mkdirSync(dirname(join(folder, file)), { recursive: true });
-    writeFileSync(join(folder, file), maskUnlessChecked(file, text));
+export function writeNodeOutput(folder: string, output: readonly NodeOutput[] = [], testbed = nodesTestbed): void {
+  for (const one of output) {
+    const path = join(folder, one.file ?? `${one.node}.${one.incarnation}.log`);
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, testbed.maskOutput(one));
   }
 }

@@ -7,7 +7,6 @@ import {
   findGivenFailure,
 } from '../../checkers/analysis/operations.js';
 import { isBetweenGroups } from '../../checkers/analysis/transfer-groups.js';
-import { faultImpactOf, scenarioFaultsOf } from '../../checkers/core/exercise/faults.js';
 import { type ExpectedVerdict, matchesExpectedVerdict } from '../../checkers/core/expected-verdict.js';
 import { findProxyBypass } from '../../checkers/core/member-output.js';
 import { RUN_COMPLETES, type RunVerdict } from '../../checkers/core/obligations/conclude.js';
@@ -15,44 +14,43 @@ import { isBlocking, noteOccurrence, type Obligation, obligate } from '../../che
 import { operationSourceOf, type ScenarioAuthor, scenarioFieldsOf } from '../../checkers/core/obligations/run-facts.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
 import { isBuiltInProgram } from '../banks/registry.js';
-import { actsOnTraffic } from '../features/clusters/setup/proxy-use.js';
-import { warnUnreachedStalls } from '../features/simulators/stalls/plan.js';
-import { longStallsOf } from '../features/simulators/stalls/section.js';
 import { harnessOf } from '../history/event.js';
 import type { History } from '../history/history.js';
 import type { UnresolvedEvent } from '../history/references.js';
 import { findReshardings } from '../history/reshardings.js';
-import { readStallEvents } from '../history/stall-events.js';
 import { traitsOf } from '../history/traits.js';
 import type { Scenario } from '../scenario/scenario.js';
+import { listPlannedRows, SECTIONS } from '../scenario/section.js';
 import { pluralize } from '../support/pluralize.js';
 import { splitMix } from './drivers/requests.js';
 import { listStepOperations, stuckReason } from './expectations.js';
 import { isWirePattern, type MessagePattern } from './faults/fault.js';
 import { hasAdminClient } from './header.js';
 import type { UnmetExpectation } from './result.js';
+import { testbedOf } from './testbed.js';
 import { findUnsupportedFeature } from './unsupported-features.js';
 
 /** The obligations of a run that need its parsed scenario. The others are in checkers/core/obligations. */
 
 /** Notes the parts of a plan that chance or the length of the run has left out. */
 export function listPlanObligations(scenario: Scenario, history: History, author: ScenarioAuthor): Obligation[] {
+  const isWhole = author === 'user' && runMilestonesOf(history).healed >= 0;
   return [
     ...noteReferenceNodes(scenario),
     ...noteUnmoved(scenario, history),
-    ...warnUnreachedStalls(scenario, history).map((why) =>
-      obligate('workload', 'the listed stalls happen', 'stalls').note(why),
-    ),
-    ...(author === 'user' && runMilestonesOf(history).healed >= 0
+    ...(isWhole
       ? [
           ...noteUndrawn(scenario, history),
           ...noteUnusedPeriods(scenario, history),
-          ...noteUnusedShares(scenario, history),
+          ...noteUnusedShare(scenario, history),
         ]
       : []),
+    ...listPlannedRows(scenario, SECTIONS).flatMap(
+      (section) => section.listObligations?.(scenario, history, isWhole) ?? [],
+    ),
     ...noteBroadDelays(scenario),
     ...requireReferences(history, author),
-    ...requireReachedSteps(scenario, history),
+    ...testbedOf(scenario).listObligations(scenario, history),
   ];
 }
 
@@ -61,19 +59,6 @@ export function requireProxiedTraffic(history: History): Obligation | undefined 
   const why = findProxyBypass(history);
   if (why === undefined) return undefined;
   return obligate('completion', 'all traffic passes through the proxies', 'members').open(why, { cause: 'defect' });
-}
-
-/** A simulated run repeats the one in which a step was found. A real one may take another path. */
-function requireReachedSteps({ faults }: Scenario, history: History): Obligation[] {
-  if (history.header.host === 'sim') return [];
-  return faults.filter(actsOnTraffic).flatMap(({ number, fault: kind }) => {
-    const hasHit = faultImpactOf(history).faults.some(({ fault, touched }) => fault === number && touched > 0);
-    if (hasHit || scenarioFaultsOf(history)[number - 1]?.entry.optional === true) return [];
-    const why = `fault ${number} (${kind}) did not reach its request. In real time that may be chance, so run it again`;
-    return obligate('fault-effect', `fault ${number} (${kind}) reaches its request`, 'faults').open(why, {
-      cause: 'defect',
-    });
-  });
 }
 
 /** A fault or a fix may keep a source from succeeding, but neither explains a path that its results lack. */
@@ -138,15 +123,11 @@ function noteUndrawn({ workload, definition }: Scenario, history: History): Obli
   });
 }
 
-function noteUnusedShares(scenario: Scenario, history: History): Obligation[] {
-  const { workload } = scenario;
-  const longStalls = longStallsOf(scenario);
+function noteUnusedShare({ workload }: Scenario, history: History): Obligation[] {
+  if (!workload?.crossShard) return [];
   const { invoke, args } = clientOperationsOf(history);
-  const crosses = () => invoke.some((_, i) => isBetweenGroups(history, args(i)));
-  return [
-    ...(workload?.crossShard ? [noteOccurrence('a transfer between clusters', 'workload', crosses())] : []),
-    ...(longStalls ? [noteOccurrence('a stall', 'stalls', readStallEvents(history).length > 0)] : []),
-  ];
+  const crosses = invoke.some((_, i) => isBetweenGroups(history, args(i)));
+  return [noteOccurrence('a transfer between clusters', 'workload', crosses)];
 }
 
 function noteUnusedPeriods({ workload, definition }: Scenario, history: History): Obligation[] {

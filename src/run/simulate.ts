@@ -10,7 +10,6 @@ import { withFatalSigterm } from '../support/sigterm.js';
 import { createScenarioDriver, type ScenarioDriver } from './drivers/scenario-driver.js';
 import { createRunHeader, scenarioProcesses } from './header.js';
 import { launcherOf, tryLaunchersForRun } from './launcher.js';
-import { withPatientClients } from './patience.js';
 import { sinkRecorderFactory } from './recording.js';
 import type { RunOutcome, TestbedOptions } from './result.js';
 import { createRunner, type Runner, type RunnerOptions } from './runner/runner.js';
@@ -39,13 +38,13 @@ export function startSimulation(
   driver: ScenarioDriver = createScenarioDriver(given),
   { onNotice, ...requested }: TestbedOptions & Pick<SimulatorOptions, 'onTimer'> & Pick<RunnerOptions, 'onNotice'> = {},
 ): Simulation {
-  const scenario = withPatientClients(given);
+  const testbed = testbedOf(given);
+  const scenario = testbed.withSimulatedLimits(given);
   const system = scenario.definition;
   if (scenario.host === 'nats')
     throw new NotSimulableError(`${scenario.file} requires host: nats; run it without --sim`);
   const unsupported = findUnsupportedFault('sim', scenario);
   if (unsupported !== undefined) throw new NotSimulableError(`${scenario.file}: ${unsupported}`);
-  const testbed = testbedOf(scenario);
   const processes = scenarioProcesses({ ...scenario, nodes: testbed.setup.listLaunchedNodes(scenario) });
   const launch = launcherOf(scenario).launch(scenario, processes);
   const header = createRunHeader(scenario, system, {
@@ -68,7 +67,7 @@ export function startSimulation(
   const simulator: TestbedSimulator = testbed.simulate(scenario, options, runner.listener);
   if (simulator.startsSlowly) watch.announce();
   try {
-    runner.start(simulator);
+    runner.start(simulator, simulator.supervise);
   } catch (error) {
     watch.end();
     simulator.close();

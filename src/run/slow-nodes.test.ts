@@ -10,6 +10,7 @@ import { createScenarioDriver } from './drivers/scenario-driver.js';
 import { createRunHeader } from './header.js';
 import { SCENARIO_CONTEXT } from './open-scenario.js';
 import { sinkRecorderFactory } from './recording.js';
+import { superviseNodes } from './runner/participants.js';
 import { createRunner } from './runner/runner.js';
 import { builtInProgram } from './user-programs.js';
 
@@ -36,7 +37,7 @@ function run(text: string, { kind = 'nats', freeze }: Conditions = {}) {
       for (const node of header.nodes) simulator.schedule(time, () => simulator.pause(node, 1, time === from));
     if (isReported) host.lagTime = () => Math.min(Math.max(simulator.now(), from), to) - from;
   }
-  runner.start(host);
+  runner.start(host, superviseNodes);
   simulator.run(runner.finished);
   const history = parseHistory(sink.bytes(), 'slow');
   const { verdict, checks } = checkRun(scenario, history, runner.broken() ?? runner.silent());

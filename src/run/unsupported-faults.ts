@@ -1,55 +1,34 @@
-import { findUnsupportedMemberFault, whyOnlySimulated } from '../features/clusters/members/requirements.js';
-import { membersOf } from '../features/clusters/members/section.js';
-import { outsideOf } from '../features/clusters/outside/section.js';
-import { actsOnTraffic, needsProxies, type ProxyNeeds, whyNoProxies } from '../features/clusters/setup/proxy-use.js';
-import { listedStallsOf, longStallsOf } from '../features/simulators/stalls/section.js';
 import { traitsOf } from '../history/traits.js';
-import type { Scenario } from '../scenario/scenario.js';
+import { listPlannedRows, planOf, SECTIONS } from '../scenario/section.js';
 import type { FaultTrigger, UnsupportedHosts } from './faults/fault.js';
 import { findUnsupportedHosts } from './faults/host-support.js';
 import { FAULTS } from './faults/registry.js';
+import { type HostNeeds, testbedOf } from './testbed.js';
 
-type HostNeeds = ProxyNeeds & Pick<Scenario, 'definition' | 'plans' | 'isRecorded' | 'live'>;
-
-/** Returns whether running a history's scenario again would start an outside system or real servers. */
-export function needsRecordedCommands(scenario: HostNeeds, isSimulated: boolean): boolean {
-  const { definition } = scenario;
-  const outside = outsideOf(scenario);
-  const members = membersOf(scenario);
-  if (outside !== undefined) return true;
-  // The stand-in for a history's system has members in its spec, but no plan for them.
-  return members === undefined ? definition.spec.members !== undefined : !isSimulated;
+/** Returns an error message if the host cannot run the scenario or one of its faults. */
+export function findUnsupportedFault(host: keyof UnsupportedHosts, scenario: HostNeeds): string | undefined {
+  const testbed = testbedOf(scenario);
+  if (scenario.isRecorded && testbed.needsRecordedCommands(scenario, host === 'sim'))
+    return 'the run used an outside system, and the commands in a history are never run. Run the scenario file again.';
+  for (const section of host === 'nats' ? listPlannedRows(scenario, SECTIONS) : []) {
+    const why = section.whyOnlySimulated?.(planOf(scenario, section));
+    if (why !== undefined) return why;
+  }
+  return testbed.whyUnsupported(scenario, host, (remedy = REMEDY[host]) => checkFaults(host, scenario, remedy));
 }
 
-/** Returns an error message for an outside system or a fault that the host does not support, or undefined if it supports them all. */
-export function findUnsupportedFault(host: keyof UnsupportedHosts, scenario: HostNeeds): string | undefined {
-  const { faults } = scenario;
-  const outside = outsideOf(scenario);
-  const members = membersOf(scenario);
-  const stalls = listedStallsOf(scenario) ?? [];
-  if (scenario.isRecorded && needsRecordedCommands(scenario, host === 'sim'))
-    return 'the run used an outside system, and the commands in a history are never run. Run the scenario file again.';
-  if (outside !== undefined && host === 'sim')
-    return members === undefined
-      ? 'an outside system cannot be simulated, because it runs in real time. Run the scenario without --sim, or explore it with --nats.'
-      : 'the commands, variables and proxies under "outside" exist only in real time. Remove them, or run the scenario without --sim.';
-  if ((stalls.length > 0 || longStallsOf(scenario)) && host === 'nats')
-    return `only the simulator can stall threads. ${REMEDY.nats}.`;
-  const obstacle = host === 'nats' && needsProxies(scenario) ? whyNoProxies(scenario) : undefined;
-  if (host === 'nats' && scenario.live !== undefined && faults.some(actsOnTraffic))
-    return 'a live run can act on the requests of members only with --sim.';
-  if (obstacle !== undefined)
-    return `the scenario acts on the requests of members, which cannot be decoded in real time here: ${obstacle}. Change that${outside === undefined ? ', or run the scenario with --sim' : ''}.`;
+function checkFaults(
+  host: keyof UnsupportedHosts,
+  { faults, definition }: HostNeeds,
+  remedy: string,
+): string | undefined {
   for (const { number, fault, options, trigger } of faults) {
     const why =
       (host === 'nats' ? SIMULATED_TRIGGERS.find(([key]) => hasTriggerKey(trigger, key))?.[1] : undefined) ??
-      findUnsupportedHosts(FAULTS[fault]!, options, { traits: traitsOf(scenario.definition.spec) })[host];
-    if (why === undefined) continue;
-    return `fault ${number} (${fault}) is not supported ${WHERE[host]}: ${why}. ${outside === undefined ? REMEDY[host] : 'Remove it'}.`;
+      findUnsupportedHosts(FAULTS[fault]!, options, { traits: traitsOf(definition.spec) })[host];
+    if (why !== undefined) return `fault ${number} (${fault}) is not supported ${WHERE[host]}: ${why}. ${remedy}.`;
   }
-  return members === undefined || host === 'sim'
-    ? undefined
-    : (whyOnlySimulated(members) ?? findUnsupportedMemberFault(scenario, faults));
+  return undefined;
 }
 
 /** Like findUnsupportedFault, for the host and the broker that the user chose. */

@@ -1,5 +1,7 @@
+import type { Obligation } from '../../checkers/core/obligations/obligation.js';
 import type { System } from '../banks/system/system.js';
 import type { Header } from '../history/header.js';
+import type { History } from '../history/history.js';
 import type { ScenarioDocument } from './document.js';
 import type { KnownNames } from './resolve/known-names.js';
 import type { OperationStep, PlannedNode, Scenario } from './scenario.js';
@@ -39,6 +41,10 @@ export interface Section<Plan = unknown> {
   fromFile?(scenario: Scenario, folder: string): Scenario;
   /** Returns the plan with which the run that has this header is repeated. */
   fromHistory?(plan: Plan, header: Header): Plan | undefined;
+  /** Returns an error message if a run in real time cannot follow the plan. */
+  whyOnlySimulated?(plan: Plan): string | undefined;
+  /** Returns what a run must show of the plan. `isWhole` means that a user wrote the scenario, and that its workload has ended. */
+  listObligations?(scenario: Scenario, history: History, isWhole: boolean): Obligation[];
   /** The name of the testbed that runs a scenario with this plan. */
   testbed?: string;
   /** Set if such a scenario means the same in real time, so that it runs there if the machine lacks its simulator. It is a sentence that says why. */

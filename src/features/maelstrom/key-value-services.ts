@@ -1,18 +1,23 @@
 import { ERROR_CODES } from '../../history/error-codes.js';
 import { canonicalJson } from '../../history/json/exact-json.js';
 import { integerIn } from '../../hosts/node-api/random.js';
+import type { HarnessService, ServiceBody, ServiceMachine } from '../../run/relay/services.js';
 
-/** The body of a request to a service, or of its reply. Large integers are represented as in exact-json.ts. */
-export type ServiceBody = Readonly<Record<string, unknown>>;
+export const KEY_VALUE_SERVICES: readonly HarnessService[] = [
+  { name: 'lin-kv', create: createLinKvService },
+  { name: 'seq-kv', create: createSeqKvService },
+  { name: 'lww-kv', create: createLwwKvService },
+  { name: 'lin-tso', create: createLinTsoService },
+];
 
-/**
- * One of Maelstrom's services, as a deterministic state machine. Returns the reply without `in_reply_to`, or undefined if
- * the service does not know the request's type.
- */
-export type MaelstromService = (request: ServiceBody, sender: string) => ServiceBody | undefined;
+/** A linearizable timestamp oracle. */
+export function createLinTsoService(): ServiceMachine {
+  let next = 0;
+  return ({ type }) => (type === 'ts' ? { type: 'ts_ok', ts: next++ } : undefined);
+}
 
 /** A linearizable key-value store. */
-export function createLinKvService(): MaelstromService {
+export function createLinKvService(): ServiceMachine {
   const values = new Map<string, StoredValue>();
   return (request) => {
     if (!isRegisterRequest(request)) return undefined;
@@ -31,7 +36,7 @@ export const SEQ_KV_STATES = 32;
  * tried on a random state that is no older than the last one that its sender used. If it changes nothing there, it is
  * answered from that state. Otherwise it runs on the newest state.
  */
-export function createSeqKvService(random: () => number): MaelstromService {
+export function createSeqKvService(random: () => number): ServiceMachine {
   /** For each key: its values, oldest first, each with the number of the first state that has it. */
   const versions = new Map<string, { since: number; stored: StoredValue }[]>();
   /** For each sender: the last state that it used. */
@@ -74,7 +79,7 @@ interface LwwEntry {
  * An eventually consistent key-value store. Each request goes to a random replica, which first merges the key from another
  * random one. The write with the higher timestamp wins, so an acknowledged write may be lost.
  */
-export function createLwwKvService(random: () => number): MaelstromService {
+export function createLwwKvService(random: () => number): ServiceMachine {
   const replicas = Array.from({ length: REPLICAS }, (): LwwReplica => ({ clock: 0, entries: new Map() }));
   const pick = () => integerIn(random(), 0, REPLICAS - 1);
 

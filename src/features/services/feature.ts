@@ -3,6 +3,7 @@ import { compare } from './compare/checker.js';
 import { initCompose } from './compose/init-flag.js';
 import { compareSystemSection } from './definition/compare.js';
 import { trialsSection } from './definition/trials.js';
+import { trialsDriver } from './perform/rounds/trials-driver.js';
 import { trialsPerformer } from './perform/sessions/performer.js';
 import { trialsExplainer } from './report/explainer.js';
 
@@ -11,6 +12,7 @@ export const servicesFeature: Feature = {
   explainers: [trialsExplainer],
   systemSections: [compareSystemSection],
   sections: [trialsSection],
+  sectionDrivers: [trialsDriver],
   checkers: [compare],
   performers: [trialsPerformer],
   commandExtensions: [initCompose],

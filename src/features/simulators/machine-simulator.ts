@@ -1,4 +1,3 @@
-import type { HostListener } from '../../hosts/host.js';
 import type { LaunchedProgram } from '../../hosts/sim/incarnation.js';
 import {
   createSimulator,
@@ -10,6 +9,7 @@ import type { LinkCommand } from './lockstep/environment.js';
 import type { LinkContext } from './lockstep/link-kind.js';
 import { startLockstepNode } from './lockstep/node.js';
 import type { NetworkLayout } from './network/layout.js';
+import type { NetworkListener } from './network/network-listener.js';
 import type { UdpGuarantees } from './network/routes.js';
 import { createStreamNetwork, type StreamNetwork } from './network/stream-network.js';
 import type { NetworkTap } from './network/tap.js';
@@ -37,7 +37,7 @@ export interface MachineSimulator extends Omit<Simulator, 'start'> {
 }
 
 /** Creates a simulator for a caller that chooses the machines' commands and addresses itself. */
-export function createMachineSimulator(options: MachineOptions, listener: HostListener): MachineSimulator {
+export function createMachineSimulator(options: MachineOptions, listener: NetworkListener): MachineSimulator {
   const programs = Object.fromEntries(
     Object.entries(options.programs).map(([node, one]) => [node, 'command' in one ? linkProgram(one) : one]),
   );
@@ -57,7 +57,9 @@ export function linkProgram(command: LinkCommand): LaunchedProgram {
   return { start: (context, bootDelay) => startLockstepNode(command, context as LinkContext, bootDelay) };
 }
 
-export function connectMachines(options: NetworkOptions, { now, schedule, listener }: NetworkPorts): StreamNetwork {
+export function connectMachines(options: NetworkOptions, ports: NetworkPorts): StreamNetwork {
+  const { now, schedule } = ports;
+  const listener: () => NetworkListener | undefined = ports.listener;
   const { seed, udp, layout = { addresses: {} }, mayLoseRequests, tap } = options;
   return createStreamNetwork({
     seed,

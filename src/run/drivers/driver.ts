@@ -1,5 +1,4 @@
 import type { Resharder } from '../../banks/system/resharding.js';
-import type { MemberSupervisor } from '../../features/clusters/supervision/member-supervisor.js';
 import type { Timer } from '../../hosts/node-api/program.js';
 import type { EarlierResults } from '../clients/earlier-results.js';
 import type { ClientOperation } from '../clients/operation.js';
@@ -8,6 +7,7 @@ import type { ClientSession } from '../clients/session.js';
 import type { NodeAliases } from '../faults/aliases.js';
 import type { Episode, PlannedFault, WaitCondition } from '../faults/fault.js';
 import type { Patience } from '../patience.js';
+import type { Participants } from '../runner/participants.js';
 import type { RunContext } from '../runner/run-context.js';
 import type { ProbeInterpreter } from './calm-replies.js';
 
@@ -24,8 +24,8 @@ export interface ClientDriver {
   stage?(): string | undefined;
   /** Starts issuing operations. Must call `done` when there will be no more, and may do so before returning. */
   start(context: DriverContext, done: () => void): void;
-  /** Replaces `given` and `start`, for a driver that prepares the members' state itself. The run ends at `done`, without final reads. */
-  takeOver?(ports: MemberRunPorts, done: () => void): void;
+  /** Replaces `given` and `start`, for a driver that prepares and reads the system's state itself. The run ends at `done`, without final reads. */
+  takeOver?(ports: RunPorts, done: () => void): void;
   /**
    * Called if the run is aborted or ends early after `start` and before `done`. From then on, `perform` ignores new
    * operations and never calls back. A driver needs this only to release resources, such as timers or standard input.
@@ -33,14 +33,21 @@ export interface ClientDriver {
   cancel?(): void;
 }
 
-/** What it takes to prepare the state of a run's members, and to watch their traffic. */
-export interface MemberRunPorts {
+/** What a driver gets if it takes over a run. */
+export interface RunPorts {
   run: RunContext;
   context: DriverContext;
-  members: MemberSupervisor;
+  participants: Participants;
   /** Absent if the scenario has no `given`. */
   givenSession: ClientSession | undefined;
+  /** Sends the requests of `given`, if there are any. If one fails, the run ends and `then` is not called. */
+  sendGiven(then: () => void, undo?: UndoRequests): void;
+  /** Starts the schedule of faults. Until then no trigger counts, if the scenario has `given`. */
+  startFaults(): void;
 }
+
+/** Undoes what the requests so far have written, if that is possible. `then` learns whether anything has changed. */
+export type UndoRequests = (then: (wasChanged: boolean) => void) => void;
 
 /** What a driver needs in order to generate and time operations. */
 export interface WorkloadContext {

@@ -1,5 +1,5 @@
-import { trialsOf } from '../../features/services/definition/trials.js';
 import type { Scenario } from '../../scenario/scenario.js';
+import { isDrivenBySection } from '../../scenario/section.js';
 import { runCalmPhase } from './calm-phase.js';
 import type { ClientDriver } from './driver.js';
 import { createRequestGenerator } from './requests.js';
@@ -42,8 +42,7 @@ export function createScenarioDriver(scenario: Pick<Scenario, 'workload' | 'step
 /** Returns the number of client operations in a scenario, or undefined if it depends on timing. */
 export function countPlannedOperations(scenario: Pick<Scenario, 'workload' | 'steps' | 'plans'>): number | undefined {
   const { workload, steps = [] } = scenario;
-  const trials = trialsOf(scenario);
-  if (trials !== undefined) return undefined;
+  if (isDrivenBySection(scenario)) return undefined;
   if (workload !== undefined) return isTimedWorkload(workload) ? undefined : workload.operations;
   return steps.reduce((sum, step) => sum + ('together' in step ? step.together.length : 'client' in step ? 1 : 0), 0);
 }

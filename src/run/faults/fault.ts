@@ -1,9 +1,5 @@
-import type { MachineChange } from '../../features/clusters/adapter/api/members.js';
-import type { ReplyChoice } from '../../features/clusters/faults/reply-choice.js';
-import type { NamedExchange } from '../../features/clusters/traffic/message-pattern.js';
-import { matchesExchange } from '../../features/clusters/traffic/protocols.js';
 import type { TrafficExchange } from '../../history/exchange.js';
-import type { FaultKind } from '../../history/fault-kinds.js';
+import type { FaultKind, FaultKindOn } from '../../history/fault-kinds.js';
 import type { SystemTraits } from '../../history/traits.js';
 import type { ClockSkew, DiskCall, DiskFaults } from '../../hosts/node-api/machine-faults.js';
 import { UserError } from '../../support/user-error.js';
@@ -26,7 +22,9 @@ export interface MessageInfo {
   /** For data: how long the sender had sent none to this receiver, in ns. */
   silence?: number | undefined;
   /** Set for a request that was decoded from a connection of a simulated member. */
-  exchange?: NamedExchange & Partial<Pick<TrafficExchange, 'to' | 'connection' | 'transaction'>>;
+  exchange?: Pick<TrafficExchange, 'to' | 'connection' | 'transaction'>;
+  /** Set with `exchange`. Returns whether the value of a `message:` names the request, which depends on its protocol. */
+  isNamedBy?(text: string): boolean;
   /** Set if a broker delivers it, so that it has been seen before as a publication. */
   isForwarded?: boolean | undefined;
   /** Lets such a request or its reply go on, after a fault has held it. */
@@ -78,12 +76,14 @@ export interface Fault<Options = unknown> {
   bind?(options: Options, context: FaultStartContext): Options | undefined;
   /** Returns the actions to apply to nodes when the fault begins and when it ends. */
   actions?(options: Options): { begin: NodeAction[]; end: NodeAction[] };
-  /** Returns what the fault does to a system outside the run. */
-  outside?(options: Options): OutsideAction | undefined;
+  /** What the history says of a fault whose hits were counted, if it had none. By default it affected no packet, data or process. */
+  whyMissed?: string;
   /** Returns whether the fault cuts a channel. It is asked for the members of a cluster, whose traffic bypasses the relay. */
   cuts?(options: Options, from: string, to: string): boolean;
   /** Returns the hosts that cannot inject the fault, beyond those that its row in FAULT_KINDS rules out. */
   unsupported?(options: Options): UnsupportedHosts;
+  /** Returns further such hosts, if `random` or `nemesis` has generated the fault. */
+  unsupportedIfGenerated?(options: Options): UnsupportedHosts;
   /** Returns a random instance as a scenario entry, such as `{crash: 'n2'}`. `random` and `nemesis` require this. */
   sample?(targets: FaultTargets, random: (purpose: string) => number): Record<string, unknown>;
   /** Set if the fault generates other faults while it is active. */
@@ -136,10 +136,12 @@ export type NodeAction =
   /** Closes every node's connection to the broker. */
   | { do: 'cut' };
 
-/** A fault of an outside system. `name` is that of the user's fault for `command`, and otherwise that of a proxy. */
-export interface OutsideAction extends ReplyChoice {
-  kind: 'command' | 'cut' | 'stall' | 'lose-reply';
-  name: string;
+/** The beginning or the end of a fault on the simulated machine of one server. */
+export interface MachineChange {
+  node: string;
+  kind: FaultKindOn<'machine'>;
+  phase: 'begin' | 'end';
+  options: Record<string, unknown>;
 }
 
 /** The names that a fault may refer to. */
@@ -294,11 +296,11 @@ export function aimsAtWire(fault: PlannedFault): boolean {
   return listFaultPatterns(fault).some(isWirePattern);
 }
 
-function matchesDecoded({ message, wire }: MessagePattern, { from, to, exchange, isForwarded }: MessageInfo): boolean {
+function matchesDecoded({ message, wire }: MessagePattern, { from, to, isNamedBy, isForwarded }: MessageInfo): boolean {
   if (wire === undefined || wire.from?.includes(from) === false || wire.to?.includes(to) === false) return false;
   // A subject alone counts each message once, when it is published.
   if (isForwarded && (wire.from ?? wire.to) === undefined && !message!.includes(' ')) return false;
-  return matchesExchange(message!, exchange!);
+  return isNamedBy!(message!);
 }
 
 export function matchesMessage(pattern: MessagePattern | undefined, message: MessageInfo): boolean {

@@ -1,4 +1,3 @@
-import { losesMemberMessages } from '../../features/clusters/faults/lose-reply.js';
 import { FAULT_KINDS, type FaultKind } from '../../history/fault-kinds.js';
 import { traitsOf } from '../../history/traits.js';
 import { type Fault, FaultError, type FaultTargets, type UnsupportedHosts } from './fault.js';
@@ -12,11 +11,9 @@ export function findUnsupportedHosts(fault: Fault, options: unknown, system: Sys
   return { ...findRefusals(fault.name, system), ...fault.unsupported?.(options) };
 }
 
-/** The same for a fault that `random` or `nemesis` generates, for which real members get no proxies. Histories record the result. */
+/** The same for a fault that `random` or `nemesis` generates. Histories record the result. */
 export function findGeneratorRefusals(fault: Fault, options: unknown, system: SystemKind): UnsupportedHosts {
-  const hosts = findUnsupportedHosts(fault, options, system);
-  if (!losesMemberMessages({ fault: fault.name, options })) return hosts;
-  return { ...hosts, nats: 'only a simulated member can lose a reply without a proxy under outside.proxies' };
+  return { ...findUnsupportedHosts(fault, options, system), ...fault.unsupportedIfGenerated?.(options) };
 }
 
 /** Returns why a system can have this kind of fault neither in the simulator nor in real time. */

@@ -1,4 +1,3 @@
-import type { RequestHolds } from '../../features/clusters/faults/request-holds.js';
 import type { MessageInfo, MessagePattern } from '../faults/fault.js';
 import { FAULTS } from '../faults/registry.js';
 import { type FaultDecider, isLasting, type KeyedFault } from './fault-decisions.js';
@@ -18,9 +17,16 @@ export interface FaultFilter {
   alwaysDrops(message: MessageInfo): boolean;
 }
 
+/** Follows the messages that a fault has stopped outside the relay, and decides when such a fault ends. */
+export interface RequestHolds {
+  add(plan: KeyedFault, release: () => void): void;
+  /** Lets the request of a fault that has ended go on, if it has one. */
+  release(plan: KeyedFault): void;
+  onSend(message: MessageInfo): void;
+}
+
 interface FilterPorts extends Pick<FaultDecider, 'appliesTo' | 'decide'>, Pick<FaultRecorder, 'fired'> {
   triggers: Pick<FaultTriggers, 'armed' | 'matchMessage' | 'fire' | 'onReply'>;
-  /** Absent unless the system has members. */
   holds: RequestHolds | undefined;
   isHealed(): boolean;
   /** Ending a fault releases messages and restarts nodes, which must wait until the current message is on its way. */

@@ -1,6 +1,3 @@
-import { findMemberFault } from '../../features/clusters/faults/member-fault.js';
-import type { MemberFaults, OutsideFaults } from '../../features/clusters/faults/outside-plan.js';
-import { createRequestHolds } from '../../features/clusters/faults/request-holds.js';
 import type { EventLine } from '../../history/event.js';
 import { findFaultKind } from '../../history/fault-kinds.js';
 import type { Timer } from '../../hosts/node-api/program.js';
@@ -8,6 +5,7 @@ import { type NodeAliases, replaceAliases } from '../faults/aliases.js';
 import type { TriggerParticipants } from '../faults/dynamic-targets.js';
 import {
   type Episode,
+  type Fault,
   type FaultGenerator,
   type FaultStartContext,
   type FaultTargets,
@@ -19,11 +17,33 @@ import {
 } from '../faults/fault.js';
 import { FAULTS } from '../faults/registry.js';
 import { createFaultDecider, type KeyedFault } from './fault-decisions.js';
-import { createFaultFilter, type FaultFilter } from './fault-filter.js';
+import { createFaultFilter, type FaultFilter, type RequestHolds } from './fault-filter.js';
 import { createFaultRecorder } from './fault-recorder.js';
 import { createFaultTriggers, type TriggerSources } from './fault-triggers.js';
 import type { RoleTracker } from './roles.js';
-import { createSlowFaults } from './slow-faults.js';
+import { type BeginSlowFault, createSlowFaults } from './slow-faults.js';
+
+/** The part of the system under test that faults reach without the relay, such as servers that talk over TCP. */
+export interface FaultSurface {
+  /** The processes that faults treat as nodes, although they get no messages from the relay. */
+  otherNodes: readonly string[];
+  outside: FaultTargets['outside'];
+  /** Whether every message passes the relay, which then knows whether a fault has hit one. */
+  isRelayed: boolean;
+  /** Returns undefined if the fault takes no time. Otherwise it is begun, and ended, before its actions are applied. */
+  planSlowFault(fault: Fault, options: unknown): BeginSlowFault | undefined;
+  /** Returns undefined if only the relay holds messages. */
+  followHolds(endSoon: (plan: KeyedFault) => void): RequestHolds | undefined;
+}
+
+/** Nodes have no such part. */
+export const NO_FAULT_SURFACE: FaultSurface = {
+  otherNodes: [],
+  outside: undefined,
+  isRelayed: true,
+  planSlowFault: () => undefined,
+  followHolds: () => undefined,
+};
 
 export interface FaultInjectorPorts {
   now(): number;
@@ -36,10 +56,7 @@ export interface FaultInjectorPorts {
   onFaultEnd(): void;
   /** See RelayOptions.applyFault. */
   apply(action: NodeAction, immediately: boolean, permanent: boolean): void;
-  /** Required if a fault acts on an outside system. */
-  outside?: OutsideFaults | undefined;
-  /** Required if the system has members. */
-  members?: MemberFaults | undefined;
+  surface?: FaultSurface;
 }
 
 export interface FaultInjector extends FaultFilter {
@@ -53,7 +70,7 @@ export interface FaultInjector extends FaultFilter {
   addFault(plan: PlannedFault): void;
   /** Begins or ends a fault that is controlled by scenario steps. */
   step(what: 'begin' | 'end', number: number, aliases?: NodeAliases): void;
-  /** Calls `then` once no fault is beginning or ending. Only those of an outside system or a cluster take time. */
+  /** Calls `then` once no fault is beginning or ending. See `FaultSurface.planSlowFault`. */
   whenSteady(then: () => void): void;
   /** Returns whether any fault is active, or by default still beginning or ending, not counting those that only generate other faults. */
   isAnyActive(options?: { orChanging: boolean }): boolean;
@@ -72,6 +89,7 @@ export function createFaultInjector(
   seed: number,
   ports: FaultInjectorPorts,
 ): FaultInjector {
+  const { surface = NO_FAULT_SURFACE } = ports;
   const plans: KeyedFault[] = planned.map(withKey);
   /** The active faults, with their options as bound when they began. */
   const active = new Map<KeyedFault, unknown>();
@@ -99,7 +117,7 @@ export function createFaultInjector(
   // A duration counts from when the fault is in effect, and the fault explains timeouts until the system has recovered.
   const slowFaults = createSlowFaults({ begun: scheduleEnd, ended: recorder.end });
   const endSoon = (plan: KeyedFault) => ports.schedule(ports.now(), () => end(plan));
-  const holds = ports.members && createRequestHolds(ports.targets.clients, endSoon);
+  const holds = surface.followHolds(endSoon);
   let generatedCount = 0;
   let isHealed = false;
   /** Set by `stop`. */
@@ -131,8 +149,8 @@ export function createFaultInjector(
     awaitingRole.delete(plan);
     active.set(plan, options);
     recorder.begin(plan, options);
-    const onMembers = ports.members && findMemberFault(fault, options, ports.targets.nodes);
-    if (onMembers !== undefined) slowFaults.begin(plan, (onBegun) => ports.members!.begin(onMembers, onBegun));
+    const beginSlowly = surface.planSlowFault(fault, options);
+    if (beginSlowly !== undefined) slowFaults.begin(plan, beginSlowly);
     const earlier = activationCounts.get(plan) ?? 0;
     activationCounts.set(plan, earlier + 1);
     const stream = streamOfActivation(plan.stream ?? plan.number, earlier);
@@ -141,9 +159,7 @@ export function createFaultInjector(
       if (action.do === 'kill' && 'step' in plan.trigger) ports.roles.nodeStopped(action.node);
       ports.apply('losesPower' in action ? { ...action, stream } : action, immediately, plan.lasts === undefined);
     }
-    const outside = fault.outside?.(options);
-    if (outside !== undefined) slowFaults.begin(plan, (onBegun) => ports.outside!.begin(outside, onBegun));
-    else if (onMembers === undefined) scheduleEnd(plan);
+    if (beginSlowly === undefined) scheduleEnd(plan);
     if (fault.generator !== undefined) scheduleGenerated(plan, fault.generator, count, 1);
   }
 
@@ -151,8 +167,7 @@ export function createFaultInjector(
     if (plan.lasts === undefined) return findFaultKind(plan.fault)?.endsByItself && end(plan);
     const count = startCounts.get(plan);
     const { actions, generator } = FAULTS[plan.fault]!;
-    const hitsMessages =
-      actions === undefined && generator === undefined && (ports.outside ?? ports.members) === undefined;
+    const hitsMessages = actions === undefined && generator === undefined && surface.isRelayed;
     if (hitsMessages && plan.entry === undefined && !('step' in plan.trigger)) plan.endsAt = ports.now() + plan.lasts;
     // `until` may have ended the fault, and its trigger may have begun it again.
     ports.schedule(ports.now() + plan.lasts, () => {
@@ -202,7 +217,7 @@ export function createFaultInjector(
     onAllOver = undefined;
   }
 
-  /** Shared members get thousands of faults, and each message is tested against all of `plans`. So those that are over are dropped. */
+  /** A long run may get thousands of faults, and each message is tested against all of `plans`. So those that are over are dropped. */
   function addFault(plan: PlannedFault): void {
     for (const old of added) {
       if (!startCounts.has(old) || active.has(old) || awaitingRole.has(old) || slowFaults.has(old)) continue;

@@ -23,9 +23,8 @@ export function createFaultRecorder(record: (event: EventLine) => void): FaultRe
     missed,
     begin: (plan, options) => record({ v: 'fault', k: 'begin', fault: plan.number, body: describe(plan, options) }),
     end(plan, hits) {
-      const nothing = FAULTS[plan.fault]!.outside ? 'no connection' : 'no packet, data or process';
-      const isOperation = isOperatorKind(plan.fault);
-      if (hits === 0) missed(plan, isOperation ? 'it did not succeed' : `it affected ${nothing}`);
+      const { whyMissed = 'it affected no packet, data or process' } = FAULTS[plan.fault]!;
+      if (hits === 0) missed(plan, isOperatorKind(plan.fault) ? 'it did not succeed' : whyMissed);
       record({ v: 'fault', k: 'end', fault: plan.number, ...(hits && { body: JSON.stringify({ hits }) }) });
     },
     fired: (plan, message) =>

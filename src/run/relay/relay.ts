@@ -1,18 +1,15 @@
-import type { WireListener } from '../../features/clusters/capture/live-decoding.js';
-import type { MemberFaults, OutsideFaults } from '../../features/clusters/faults/outside-plan.js';
-import { createPacketFaults, createWireFaults } from '../../features/simulators/network/packet-faults.js';
 import type { ScopedRole } from '../../history/groups.js';
 import type { LazyJson } from '../../history/json/lazy-json.js';
 import { type SystemTraits, traitsOf } from '../../history/traits.js';
 import { type Envelope, payloadSize } from '../../hosts/node-api/envelope.js';
 import type { Timer } from '../../hosts/node-api/program.js';
-import type { Episode, FaultTargets, MessageInfo, NodeAction, PlannedFault } from '../faults/fault.js';
+import type { Episode, NodeAction, PlannedFault } from '../faults/fault.js';
 import type { BaselineNetwork } from './channel-conditions.js';
 import type { Packet } from './channels.js';
 import { type ConditionWatcher, createConditionWatcher } from './conditions.js';
-import { createFaultInjector, type FaultInjector } from './fault-injector.js';
+import type { FaultFilter } from './fault-filter.js';
+import { createFaultInjector, type FaultInjector, type FaultSurface, NO_FAULT_SURFACE } from './fault-injector.js';
 import { createPublicationIntake } from './intake.js';
-import type { MessageOutcome } from './message-outcome.js';
 import type { OrderClaims } from './publication.js';
 import { createReceivers, type ReceiverOptions, type Receivers } from './receivers.js';
 import { createRoleTracker } from './roles.js';
@@ -38,12 +35,7 @@ export interface RelayOptions extends Omit<ReceiverOptions, 'harness' | 'service
   mayAddFaults?: boolean;
   /** If true, no trigger counts and the network loses nothing before `startFaults`. */
   awaitsStart?: boolean;
-  /** Both are set if the scenario has an outside system. */
-  outside?: OutsideFaults | undefined;
-  outsideTargets?: FaultTargets['outside'];
-  members?: MemberFaults | undefined;
-  /** The members of a cluster that serve no clients. Faults treat them as nodes. */
-  otherMembers?: readonly string[] | undefined;
+  surface?: FaultSurface;
   /** Message types, such as heartbeats, that do not keep the system from settling. */
   background: readonly string[];
   traits?: SystemTraits;
@@ -77,16 +69,14 @@ export interface Relay
   publish(from: string, incarnation: number, to: string, payload: Uint8Array | Envelope, order: OrderClaims): void;
   /** Records a local event, which may trigger faults. */
   report(node: string, incarnation: number, payload: Uint8Array | LazyJson, order: OrderClaims): void;
-  /** Acts on a local event that is already recorded, as a member's is. */
+  /** Acts on a local event that is already recorded. */
   observe(node: string, kind: string): void;
-  /** Takes all roles from a member that has gone down. Its adapter keeps running. */
+  /** Takes all roles from a node, although its process keeps running. */
   dropRoles(node: string): void;
-  /** Returns what happens to a TCP or UDP packet between two simulated machines. It may trigger faults. */
-  decidePacket(packet: MessageInfo): MessageOutcome | undefined;
-  /** The same for a message that was decoded from such packets. */
-  decideWireMessage: WireListener;
-  /** See RoutePorts. */
-  hasTotalLoss(from: string, to: string): boolean;
+  /** These three let messages that travel outside the relay meet the same faults, network and waiting steps. */
+  readonly filter: FaultFilter;
+  readonly network: BaselineNetwork;
+  readonly watcher: Pick<ConditionWatcher, 'onSend'>;
   /** See FaultInjector.start. */
   startFaults(episode?: Episode): void;
   /** See FaultInjector.stop. */
@@ -116,8 +106,9 @@ const LONG_DELAY = 1e9;
 export function createRelay(options: RelayOptions): Relay {
   const { seed, nodes, clients, now, schedule, record, observer, traits = traitsOf(undefined) } = options;
   const { harness, services } = traits;
+  const { surface = NO_FAULT_SURFACE } = options;
   const participants = [...nodes, ...clients, ...services, harness];
-  const targetNodes = [...nodes, ...(options.otherMembers ?? [])];
+  const targetNodes = [...nodes, ...surface.otherNodes];
   const roles = createRoleTracker(options.roles ?? {}, targetNodes);
   const isNode = new Set(nodes);
   const injector = createFaultInjector(options.faults, seed, {
@@ -128,12 +119,11 @@ export function createRelay(options: RelayOptions): Relay {
     targets: {
       nodes: targetNodes,
       clients,
-      outside: options.outsideTargets,
+      outside: surface.outside,
       traits,
       partitionsDrop: traits.partitionsDrop,
     },
-    outside: options.outside,
-    members: options.members,
+    surface,
     roles,
     onFaultEnd() {
       observer?.onFaultEnd();
@@ -227,12 +217,9 @@ export function createRelay(options: RelayOptions): Relay {
       roles.afterEvent(node, kind);
       watcher.onReport(node, kind);
     },
-    decidePacket: createPacketFaults(targetNodes, { ...options, network }, injector),
-    hasTotalLoss: (from, to) =>
-      !isSpared &&
-      (network.loss === 1 || injector.alwaysDrops({ from, to, type: 'tcp', nth: 0 })) &&
-      [from, to].every((name) => targetNodes.includes(name)),
-    decideWireMessage: createWireFaults(injector, watcher),
+    filter: injector,
+    network,
+    watcher,
     startFaults(episode) {
       isSpared = false;
       injector.start(episode);

@@ -1,25 +1,21 @@
-import {
-  createLinKvService,
-  createLwwKvService,
-  createSeqKvService,
-  type MaelstromService,
-} from '../../features/maelstrom/key-value-services.js';
 import { canonicalJson } from '../../history/json/exact-json.js';
 import { decodeExactMessage, type Envelope } from '../../hosts/node-api/envelope.js';
 import { keyedRandom, randomSequence } from '../../hosts/node-api/random.js';
 
-const SERVICES: Readonly<Record<string, (random: () => number) => MaelstromService>> = {
-  'lin-kv': createLinKvService,
-  'seq-kv': createSeqKvService,
-  'lww-kv': createLwwKvService,
-  'lin-tso': createLinTsoService,
-};
+/** The body of a request to a service, or of its reply. Large integers are represented as in exact-json.ts. */
+export type ServiceBody = Readonly<Record<string, unknown>>;
 
-/** A linearizable timestamp oracle. */
-export function createLinTsoService(): MaelstromService {
-  let next = 0;
-  return ({ type }) => (type === 'ts' ? { type: 'ts_ok', ts: next++ } : undefined);
+/** A deterministic state machine. Returns the reply without `in_reply_to`, or undefined if it does not know the request's type. */
+export type ServiceMachine = (request: ServiceBody, sender: string) => ServiceBody | undefined;
+
+/** A participant that the harness provides to nodes, such as a key-value store. A system's traits list the ones that it has. */
+export interface HarnessService {
+  name: string;
+  create(random: () => number): ServiceMachine;
 }
+
+/** The core has no services of its own. */
+export const HARNESS_SERVICES: Readonly<Record<string, HarnessService>> = {};
 
 /** Handles the messages that are delivered to one service. */
 export type ServiceHandler = (payload: Uint8Array | Envelope) => void;
@@ -30,7 +26,7 @@ export function startService(
   seed: number,
   publish: (to: string, payload: Uint8Array) => void,
 ): ServiceHandler {
-  const service = SERVICES[name]!(randomSequence(keyedRandom(seed, 'service', name)));
+  const service = HARNESS_SERVICES[name]!.create(randomSequence(keyedRandom(seed, 'service', name)));
   return (payload) => {
     const { src, body } = decodeExactMessage(payload);
     const reply = service(body, src);

@@ -1,11 +1,16 @@
-import type { EndOutsideFault } from '../../features/clusters/faults/outside-plan.js';
 import type { KeyedFault } from './fault-decisions.js';
 
-/** Tracks the faults on members or on an outside system, which take time to begin and to end. */
+/** Begins a fault, and calls `onBegun` once it is in effect. Returns the function that ends it. */
+export type BeginSlowFault = (onBegun: () => void) => EndSlowFault;
+
+/** `onEnded` is called after `onBegun`, once the system has recovered. `hits` counts what the fault affected, if that is known. */
+export type EndSlowFault = (onEnded: (hits?: number) => void) => void;
+
+/** Tracks the faults that take time to begin and to end, as those on real servers do. */
 export interface SlowFaults {
   /** Returns whether a fault is between its `begin` event and its `end` event. */
   has(plan: KeyedFault): boolean;
-  begin(plan: KeyedFault, start: (onBegun: () => void) => EndOutsideFault): void;
+  begin(plan: KeyedFault, start: BeginSlowFault): void;
   end(plan: KeyedFault): void;
   /** Returns whether any fault is beginning or ending. */
   isChanging(): boolean;
@@ -20,7 +25,7 @@ interface SlowFaultListener {
 }
 
 export function createSlowFaults(listener: SlowFaultListener): SlowFaults {
-  const ends = new Map<KeyedFault, EndOutsideFault>();
+  const ends = new Map<KeyedFault, EndSlowFault>();
   const steadyWaiters: (() => void)[] = [];
   let changing = 0;
 

@@ -19,8 +19,6 @@ export interface ActiveRun {
   isSettled: boolean;
   /** Whether the system was still active when the settle timeout expired. */
   hasTimedOut: boolean;
-  /** Takes the place of `driver.stage` once the trials have begun. */
-  trialStage?(): string;
   onFinish(): void;
 }
 

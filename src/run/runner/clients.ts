@@ -55,9 +55,9 @@ export interface RunClientsOptions {
   processes: ReadonlyMap<string, ClientProcess>;
   /** See FailureDetector.isSilent. */
   isSilent(node: string): boolean;
-  /** See RestartPolicy. */
-  holdsRequests?: (() => boolean) | undefined;
-  onCompletion?: ((operation: string, completion: OperationCompletion) => void) | undefined;
+  /** For these two, see Participants. */
+  holdsRequests(): boolean;
+  onCompletion(operation: string, completion: OperationCompletion): void;
   /** Numbers the requests of the harness's own client. */
   nextHarnessMsgId(): number;
 }
@@ -113,7 +113,7 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
       ...session,
       perform(written, done) {
         if (run.phase() !== activePhase) return;
-        if (options.holdsRequests?.())
+        if (options.holdsRequests())
           return void run.host.schedule(run.host.now() + HOLD_INTERVAL, () => tracked.perform(written, done));
         const request = isHarness ? fillFinalRead(written) : written;
         if ('why' in request) {
@@ -130,7 +130,7 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
         const start = run.host.now();
         session.perform(timed, (completion) => {
           openCount--;
-          if (completion !== undefined) options.onCompletion?.(request.name, completion);
+          if (completion !== undefined) options.onCompletion(request.name, completion);
           if (run.scenario.workload === undefined || isAuxiliary || sources.has(request.name))
             results.remember(request.name, completion, request.name, userOfArguments(request.arguments));
           if (!isHarness && !isAuxiliary) completedCount++;

@@ -1,14 +1,10 @@
 import { dirname, resolve } from 'node:path';
 import { messageContractOf } from '../../../checkers/more/protocol/body-schema.js';
-import { outsideTargetsOf } from '../../features/clusters/faults/outside-plan.js';
-import { outsideOf } from '../../features/clusters/outside/section.js';
-import { createMemberSupervisor } from '../../features/clusters/supervision/member-supervisor.js';
-import { trialsOf } from '../../features/services/definition/trials.js';
 import { harnessOf } from '../../history/event.js';
 import { rolesOf } from '../../history/groups.js';
-import { createLazyJson } from '../../history/json/lazy-json.js';
 import { traitsOf } from '../../history/traits.js';
 import { STDIO_INIT_MSG_ID } from '../../hosts/node-api/transport.js';
+import { isDrivenBySection } from '../../scenario/section.js';
 import { createMsgIdCounter } from '../clients/session.js';
 import { createFailureDetector, formatSilentSince } from '../failure-detector.js';
 import { createFloodLimit, type FloodLimit } from '../flood/flood-limit.js';
@@ -20,6 +16,7 @@ import { createSupervisor } from '../supervisor.js';
 import { createClientProcesses } from './client-processes.js';
 import { createRunClients } from './clients.js';
 import { applyFaultAction, deliverMessage, type RunComponents } from './dispatch.js';
+import type { Supervise } from './participants.js';
 import { isPhaseBefore } from './phase.js';
 import type { RunContext } from './run-context.js';
 
@@ -32,7 +29,7 @@ export interface RunComponentEvents {
 }
 
 /** Creates the components of a run and connects them to each other. It starts no node. */
-export function createRunComponents(run: RunContext, events: RunComponentEvents): RunComponents {
+export function createRunComponents(run: RunContext, supervise: Supervise, events: RunComponentEvents): RunComponents {
   const { scenario, header, host, record } = run;
   const { seed, limits } = scenario;
   const { now, schedule } = host;
@@ -44,17 +41,7 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
     stdioNodes.size > 0 || traits.defaultTransport === 'stdio' ? STDIO_INIT_MSG_ID + 1 : 1,
   );
 
-  const members =
-    host.members &&
-    createMemberSupervisor(run, host.members, {
-      report: reportRole,
-      hasActiveFault: () => relay.hasActiveFault(),
-      clients: () => clients,
-    });
-  function reportRole(node: string, kind: string): void {
-    if (supervisor.isAlive(node) && isPhaseBefore(run.phase(), 'stopping'))
-      relay.report(node, supervisor.incarnationOf(node), createLazyJson({ kind }), {});
-  }
+  const participants = supervise(run, () => components);
   const floodLimit = createRunFloodLimit(run, () => components);
   const relay = createRelay({
     observer: floodLimit,
@@ -65,12 +52,9 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
     processClients,
     network: scenario.network,
     faults: scenario.faults,
-    outside: run.outside,
-    outsideTargets: outsideTargetsOf(outsideOf(scenario)),
-    members,
-    otherMembers: header.spec.members?.others,
+    surface: participants.faults,
     awaitsStart: scenario.given !== undefined,
-    mayAddFaults: (scenario.live ?? trialsOf(scenario)) !== undefined,
+    mayAddFaults: scenario.live !== undefined || isDrivenBySection(scenario),
     background: run.system.spec.background,
     ...(!traits.allowsUndeclaredNames && { knownTypes: new Set(messageContractOf(run.system.spec).messages.keys()) }),
     roles: rolesOf(header),
@@ -138,8 +122,8 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
           onSilent: (node, since) => events.onSilent(node, formatSilentSince(since)),
         });
   const clients = createRunClients(run, {
-    holdsRequests: members?.holdsRequests,
-    onCompletion: members?.firstAnswer.observe,
+    holdsRequests: participants.holdsRequests,
+    onCompletion: participants.onCompletion,
     relay,
     processes: clientProcesses,
     nextHarnessMsgId,
@@ -150,7 +134,7 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
     nodes,
     relay,
     supervisor,
-    members,
+    participants,
     setup,
     floodLimit,
     clients,

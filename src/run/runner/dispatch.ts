@@ -1,5 +1,4 @@
 import { summarizeExit } from '../../../checkers/more/protocol/exit-summary.js';
-import type { MemberSupervisor } from '../../features/clusters/supervision/member-supervisor.js';
 import { ASKED_MEMBER, HARNESS, harnessOf } from '../../history/event.js';
 import { createLazyJson } from '../../history/json/lazy-json.js';
 import { traitsOf } from '../../history/traits.js';
@@ -21,6 +20,7 @@ import type { OrderClaims } from '../relay/publication.js';
 import type { Relay } from '../relay/relay.js';
 import type { Supervisor } from '../supervisor.js';
 import type { RunClients } from './clients.js';
+import type { Participants } from './participants.js';
 import type { RunContext } from './run-context.js';
 
 /** Routes the host's notifications and the relay's deliveries and fault actions to the components that handle them. */
@@ -29,7 +29,7 @@ export interface RunComponents {
   readonly nodes: ReadonlySet<string>;
   readonly relay: Relay;
   readonly supervisor: Supervisor;
-  readonly members: MemberSupervisor | undefined;
+  readonly participants: Participants;
   readonly setup: NodeSetup;
   readonly floodLimit: FloodLimit;
   readonly clients: RunClients;
@@ -54,7 +54,7 @@ export function createHostListener(
     published(from, incarnation, to, payload, order) {
       const { run, components } = current();
       components.detector?.heardFrom(from);
-      components.members?.beforeReply();
+      components.participants.beforePublication();
       if (!components.floodLimit.admitPublication(from, incarnation, payloadSize(payload), to)) return;
       if (!components.clientProcesses.has(from)) components.relay.publish(from, incarnation, to, payload, order);
       else handleClientPublication(run, components, { from, incarnation, to, payload, order });
@@ -85,33 +85,14 @@ export function createHostListener(
     },
     stalled(node, incarnation, stall) {
       const { run, components } = current();
-      // The history has no incarnations of members.
-      if (components.members?.has(node)) {
-        components.members.stalled(node, stall.length);
-        run.record({
-          v: 'run',
-          k: 'member-stall',
-          body: JSON.stringify({ member: node, life: incarnation, ...stall }),
-        });
-      } else run.record({ v: 'run', k: 'stall', node, life: incarnation, body: JSON.stringify(stall) });
+      run.record({ v: 'run', k: 'stall', node, life: incarnation, body: JSON.stringify(stall) });
       components.relay.triggers.onStall(node);
-    },
-    packetSent(packet) {
-      const { members, relay } = current().components;
-      members?.countPacket(packet);
-      return relay.decidePacket(packet);
-    },
-    hasTotalLoss: (from, to) => current().components.relay.hasTotalLoss(from, to),
-    wireMessage(message, hasArrived, release) {
-      const { members, relay } = current().components;
-      members?.observeMessage(message, hasArrived);
-      return relay.decideWireMessage(message, hasArrived, release);
     },
     traffic: (routes) => void current().run.record({ v: 'run', k: 'traffic', body: JSON.stringify({ routes }) }),
     diskCalled: (...call) => current().components.relay.triggers.onDiskCall(...call),
     printed(node, incarnation, text) {
-      const { nodes, members, relay } = current().components;
-      if (nodes.has(node) || members?.has(node)) relay.triggers.onPrint(node, incarnation, text);
+      const { nodes, relay } = current().components;
+      if (nodes.has(node)) relay.triggers.onPrint(node, incarnation, text);
     },
   };
 }
@@ -148,16 +129,14 @@ export function deliverMessage(
   } else if (!setup.receive(message)) clients.harness.receive(message);
 }
 
-/** Applies a fault's action to a node, a member or a client. See RelayOptions.applyFault. */
+/** Applies a fault's action to a node, a client or another participant. See RelayOptions.applyFault. */
 export function applyFaultAction(
-  { clients, supervisor, members }: RunComponents,
+  { clients, supervisor, participants }: RunComponents,
   action: NodeAction,
   immediately: boolean,
   permanent: boolean,
 ): void {
-  // The node of the same name is the member's adapter, which keeps running.
-  const isOnMachine = action.do === 'clock' || action.do === 'disk';
-  if ('node' in action && !isOnMachine && members?.has(action.node)) return members.apply(action);
+  if (participants.applyFault(action)) return;
   const client = 'node' in action ? clients.sessions.get(action.node) : undefined;
   if (client === undefined) supervisor.applyFault(action, immediately);
   else if (action.do === 'kill') client.crash(permanent);

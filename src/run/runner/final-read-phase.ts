@@ -33,10 +33,10 @@ export const finalReadPhase: PhaseHandler = {
 /** A new pending message restarts the reads only once, because each read may publish one. */
 function readOpenSystem(active: ActiveRun, finalRead: FinalRead, mayRestart = active.isSettled): void {
   const { run, components } = active;
-  const settling = components.members?.settling;
+  const { work } = components.participants;
   readInRounds(run, components, createRoundReader(run, components, finalRead, active.isSettled), () => {
-    if (!mayRestart || !settling?.hasNewMessage()) return endFinalReads(active);
-    settling.wait(() => {
+    if (!mayRestart || !work.hasNewMessage()) return endFinalReads(active);
+    work.wait(() => {
       recordSettled(active, true);
       readOpenSystem(active, finalRead, false);
     });
@@ -44,7 +44,7 @@ function readOpenSystem(active: ActiveRun, finalRead: FinalRead, mayRestart = ac
 }
 
 function endFinalReads(active: ActiveRun): void {
-  const unfinished = active.components.members?.settling.findUnfinished();
+  const unfinished = active.components.participants.work.findUnfinished();
   if (unfinished !== undefined) active.run.record({ v: 'run', k: 'pending', body: JSON.stringify(unfinished) });
   if (unfinished?.isPremature) active.isSettled = false;
   active.run.advanceTo('stopping');

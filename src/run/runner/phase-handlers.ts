@@ -1,13 +1,9 @@
 import type { Resharder } from '../../banks/system/resharding.js';
-import { superviseProgram } from '../../features/courses/program/supervise-program.js';
-import { trialsOf } from '../../features/services/definition/trials.js';
-import { runTrials } from '../../features/services/perform/rounds/run-trials.js';
-import { markBeforePreparation, undoPreparation } from '../../features/services/perform/trial/unserved-requests.js';
 import { ADMIN_CLIENT, GIVEN_CLIENT } from '../../history/event.js';
 import { findMigrationOperation } from '../clients/migration.js';
 import { createProbeInterpreter } from '../drivers/calm-replies.js';
-import type { DriverContext, MemberRunPorts } from '../drivers/driver.js';
-import { describeGivenFailure, type GivenPorts, runGiven } from '../drivers/given.js';
+import type { DriverContext, RunPorts } from '../drivers/driver.js';
+import { describeGivenFailure, runGiven } from '../drivers/given.js';
 import { hasAdminClient, isAuxiliaryClient, stdioNodesOf } from '../header.js';
 import { patienceOf } from '../patience.js';
 import { createUnsupportedFeatureEvent } from '../unsupported-features.js';
@@ -17,13 +13,9 @@ import type { RunComponents } from './dispatch.js';
 import { finalReadPhase } from './final-read-phase.js';
 import type { RunPhase } from './phase.js';
 
-/** Starts the members of a cluster, then all nodes and client processes, and waits until they have replied to `init`. */
+/** Starts all nodes and client processes, and waits until they have replied to `init`. */
 const starting: PhaseHandler = {
-  enter({ run, components: { members, supervisor } }) {
-    if (run.host.program) superviseProgram(run, run.host.program);
-    else if (members) members.startAll(supervisor.startAll);
-    else supervisor.startAll();
-  },
+  enter: ({ components }) => components.participants.start(),
   onAllReady: ({ run }) => run.advanceTo('working'),
   isWaitingFor: ({ supervisor }, id) => supervisor.isUnavailable(id),
 };
@@ -31,16 +23,11 @@ const starting: PhaseHandler = {
 /** Injects the faults while the driver issues operations. */
 const working: PhaseHandler = {
   enter(active) {
-    active.components.members?.watchLeaders();
+    active.components.participants.begin();
     if (skipIfUnsupported(active)) return;
-    const { run, components } = active;
-    const context = createDriverContext(active);
-    if (active.driver.takeOver) {
-      components.relay.startFaults();
-      return active.driver.takeOver(trialPortsOf(active, context), () => endTrials(active));
-    }
-    if (trialsOf(run.scenario) === undefined) startWithGiven(active, context);
-    else markBeforePreparation(trialPortsOf(active, context), () => startWithGiven(active, context));
+    const ports = createRunPorts(active);
+    if (active.driver.takeOver) active.driver.takeOver(ports, () => endWithoutFinalReads(active));
+    else ports.sendGiven(() => startDriver(active, ports));
   },
   leave({ driver, isDriverDone }) {
     if (!isDriverDone) driver.cancel?.();
@@ -48,40 +35,41 @@ const working: PhaseHandler = {
   isWaitingFor: (components, id) => isNodeUnresponsive(components, id) || components.supervisor.isUnavailable(id),
 };
 
-function startWithGiven(active: ActiveRun, context: DriverContext): void {
-  const { run, components } = active;
-  if (run.scenario.given === undefined) return startDriver(active, context);
-  const ports: GivenPorts = {
-    session: components.clients.sessions.get(GIVEN_CLIENT)!,
+function createRunPorts(active: ActiveRun): RunPorts {
+  const { run } = active;
+  const { participants, clients, relay } = active.components;
+  const context = createDriverContext(active);
+  const session = clients.sessions.get(GIVEN_CLIENT);
+  return {
+    run,
     context,
-    settling: components.members?.settling,
-    restoreStores: (then) => undoPreparation(trialPortsOf(active, context), then),
+    participants,
+    givenSession: session,
+    startFaults: () => relay.startFaults(),
+    sendGiven(then, undo) {
+      if (run.scenario.given === undefined) return then();
+      const waits = participants.planGiven(context.awaitSettled);
+      runGiven(run.scenario, { session: session!, context, waits, undo }, (why) => {
+        if (run.phase() !== 'working') return;
+        run.record({ v: 'run', k: 'given', why: why && describeGivenFailure(why) });
+        // Rules about the final state may rely on what `given` creates.
+        if (why === undefined) then();
+        else run.advanceTo('stopping');
+      });
+    },
   };
-  runGiven(run.scenario, ports, (why) => {
-    if (run.phase() !== 'working') return;
-    run.record({ v: 'run', k: 'given', why: why && describeGivenFailure(why) });
-    // Rules about the final state may rely on what `given` creates.
-    if (why === undefined) startDriver(active, context);
-    else run.advanceTo('stopping');
-  });
 }
 
-function startDriver(active: ActiveRun, context: DriverContext): void {
-  if (active.run.scenario.workload?.episodes === undefined) active.components.relay.startFaults();
+function startDriver(active: ActiveRun, { run, context, startFaults }: RunPorts): void {
+  if (run.scenario.workload?.episodes === undefined) startFaults();
   active.driver.start(context, () => {
     active.isDriverDone = true;
-    if (trialsOf(active.run.scenario))
-      active.trialStage = runTrials(trialPortsOf(active, context), () => endTrials(active));
-    else awaitPlannedFaults(active, () => active.run.advanceTo('settling'));
+    awaitPlannedFaults(active, () => run.advanceTo('settling'));
   });
 }
 
-function trialPortsOf({ run, components }: ActiveRun, context: DriverContext): MemberRunPorts {
-  return { run, context, members: components.members!, givenSession: components.clients.sessions.get(GIVEN_CLIENT) };
-}
-
-/** Each trial settles and reads the state by itself. */
-function endTrials(active: ActiveRun): void {
+/** A driver that has taken over settles the system and reads its state by itself. */
+function endWithoutFinalReads(active: ActiveRun): void {
   recordSettled(active, true);
   active.run.advanceTo('stopping');
 }
@@ -114,10 +102,9 @@ function findLacking({ nodes, clientProcesses, supervisor }: RunComponents, feat
 const settling: PhaseHandler = {
   enter(active) {
     const { run } = active;
-    const { members, supervisor } = active.components;
-    const listRunning = members?.listRunning ?? (() => run.header.nodes.filter(supervisor.isAlive));
+    const { work, listRunning } = active.components.participants;
     function beginSettling(): void {
-      members?.settling.begin();
+      work.begin();
       settle(active);
     }
     endFaults(active, 'healed', () =>
@@ -154,7 +141,6 @@ function findLastArrival({ run: { scenario, host }, components }: ActiveRun): nu
 
 function settle(active: ActiveRun, lastArrival = findLastArrival(active)): void {
   const { host } = active.run;
-  const { members } = active.components;
   awaitRunSettled(active, (inTime) => {
     if (active.run.phase() !== 'settling') return;
     if (inTime && host.now() < lastArrival) return void host.schedule(lastArrival, () => settle(active, 0));
@@ -162,7 +148,7 @@ function settle(active: ActiveRun, lastArrival = findLastArrival(active)): void 
       recordSettled(active, inTime);
       active.run.advanceTo('final reads');
     };
-    if (inTime && members) members.settling.wait(proceed);
+    if (inTime) active.components.participants.work.wait(proceed);
     else proceed();
   });
 }
@@ -238,13 +224,7 @@ function createDriverContext(active: ActiveRun): DriverContext {
     results: components.clients.results,
     firstOrdinal: run.scenario.given?.length,
     resharder: hasAdmin ? createRunResharder(active) : undefined,
-    awaitSettled(then) {
-      const settled = () => awaitRunSettled(active, then);
-      // No fixed wait outlasts the restart of a real member.
-      if (run.host.members?.hasProxies)
-        components.relay.whenSteady(() => components.members!.settling.waitForRestarts(settled));
-      else settled();
-    },
+    awaitSettled: (then) => components.participants.work.waitForRestarts(() => awaitRunSettled(active, then)),
     awaitCondition(condition, then) {
       const { host } = run;
       // The driver continues outside the relay's call stack, and only while the workload is running.

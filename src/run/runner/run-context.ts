@@ -1,5 +1,4 @@
 import type { System } from '../../banks/system/system.js';
-import type { OutsideFaults } from '../../features/clusters/faults/outside-plan.js';
 import type { NewEvent } from '../../history/event.js';
 import type { Header } from '../../history/header.js';
 import type { Host } from '../../hosts/host.js';
@@ -13,7 +12,6 @@ export interface RunContext {
   readonly system: System;
   readonly header: Header;
   readonly host: Host;
-  readonly outside?: OutsideFaults | undefined;
   /** Like `host.schedule`, but does not count the time for which the machine lags. */
   readonly scheduleTimeout: Host['schedule'];
   readonly placement: RunPlacement;

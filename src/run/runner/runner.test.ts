@@ -11,6 +11,7 @@ import { createRunHeader } from '../header.js';
 import { SCENARIO_CONTEXT } from '../open-scenario.js';
 import { sinkRecorderFactory } from '../recording.js';
 import { builtInProgram } from '../user-programs.js';
+import { superviseNodes } from './participants.js';
 import { formatRunProgress } from './progress.js';
 import { createRunner } from './runner.js';
 
@@ -40,7 +41,7 @@ function setup(driver: ClientDriver, extraLines = '', program?: NodeProgram<neve
   /** Runs to the end. Returns the history and every phase that lasted at least one simulator step. */
   function run() {
     const phases = new Set<string>();
-    runner.start(simulator);
+    runner.start(simulator, superviseNodes);
     simulator.run(() => {
       phases.add(runner.phase());
       return runner.finished();

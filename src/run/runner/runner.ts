@@ -1,6 +1,4 @@
 import type { System } from '../../banks/system/system.js';
-import type { OutsideFaults } from '../../features/clusters/faults/outside-plan.js';
-import { createMemberRoleFollower } from '../../features/clusters/supervision/member-roles.js';
 import { holdersOf } from '../../history/groups.js';
 import type { Header } from '../../history/header.js';
 import type { Recorder } from '../../history/recorder.js';
@@ -8,12 +6,14 @@ import type { Host, HostListener } from '../../hosts/host.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { createRunPlacement } from '../clients/placement.js';
 import type { ClientDriver } from '../drivers/driver.js';
+import { sectionDriverOf } from '../drivers/section-driver.js';
 import { createTimeoutScheduler } from '../timeouts.js';
 import { explainWithheldVariables } from '../withheld-variables.js';
 import type { ActiveRun } from './active-run.js';
 import { createRunComponents } from './components.js';
 import { createHostListener } from './dispatch.js';
 import { createInvariantWatch } from './invariant-watch.js';
+import type { Supervise } from './participants.js';
 import { isPhaseBefore, type RunPhase } from './phase.js';
 import { PHASE_HANDLERS } from './phase-handlers.js';
 import type { RunProgress } from './progress.js';
@@ -28,12 +28,12 @@ import type { RunContext } from './run-context.js';
  */
 export interface Runner {
   listener: HostListener;
-  start(host: Host): void;
+  start(host: Host, supervise: Supervise): void;
   /** Stops the run and records it as unsettled. If called before `start`, it takes effect then. */
   abort(problem: string): void;
   phase(): RunPhase;
-  /** Returns whether the system has members that have not begun to serve requests. */
-  awaitsMembers(): boolean;
+  /** See Participants. */
+  isPreparing(): boolean;
   /** Returns whether the history has been sealed. */
   finished(): boolean;
   /** Returns how far the run is and what it is waiting for. */
@@ -53,8 +53,6 @@ export interface RunnerOptions {
   system: System;
   header: Header;
   driver: ClientDriver;
-  /** Required if the scenario has an outside system. */
-  outside?: OutsideFaults | undefined;
   /** Creates the recorder. If it cannot write, it must call `fail` rather than throw. */
   recorder(now: () => number, fail: (error: Error) => void): Recorder;
   onNotice?: ((text: string) => void) | undefined;
@@ -70,24 +68,20 @@ export function createRunner(options: RunnerOptions): Runner {
   let writeError: Error | undefined;
   let firstSilent: string | undefined;
 
-  function start(host: Host): void {
-    const { scenario, system, header, driver, onFinish = () => {} } = options;
+  function start(host: Host, supervise: Supervise): void {
+    const { scenario, system, header, onFinish = () => {} } = options;
+    const driver = sectionDriverOf(scenario)?.drive(options.driver) ?? options.driver;
     const recorder = options.recorder(host.now, (error) => {
       writeError = error;
       host.schedule(host.now(), () => abort(error.message));
     });
     recorder.flush();
     const invariants = createInvariantWatch(header.spec, scenario.workload?.episodes !== undefined);
-    // A fault that the event triggers must not act while the members' events are being read.
-    const followRoles = createMemberRoleFollower(header.spec.roles, scenario.faults, (action) =>
-      host.schedule(host.now(), () => isPhaseBefore(phase, 'stopping') && action(components.relay)),
-    );
     const run: RunContext = {
       scenario,
       system,
       header,
       host,
-      outside: options.outside,
       scheduleTimeout: createTimeoutScheduler(host),
       placement: createRunPlacement(holdersOf(header), header.nodes),
       firedFaults: new Set(),
@@ -96,7 +90,7 @@ export function createRunner(options: RunnerOptions): Runner {
         if (event.v === 'fault' && event.k !== 'missed') run.firedFaults.add(event.fault!);
         const row = recorder.record(event);
         invariants.observe(event, row);
-        followRoles(event);
+        components.participants.onRecorded(event);
         return row;
       },
       phase: () => phase,
@@ -106,7 +100,7 @@ export function createRunner(options: RunnerOptions): Runner {
       giveUp,
       notify: (text) => options.onNotice?.(text),
     };
-    const components = createRunComponents(run, {
+    const components = createRunComponents(run, supervise, {
       onAllReady: () => PHASE_HANDLERS[phase].onAllReady?.(active!),
       onAllExited: () => PHASE_HANDLERS[phase].onAllExited?.(active!),
       onSilent: endEarly,
@@ -127,8 +121,7 @@ export function createRunner(options: RunnerOptions): Runner {
   }
 
   function advanceTo(next: RunPhase): void {
-    // This is the last moment at which the run can be aborted.
-    if (next === 'stopping' && abortReason === undefined) active!.components.members?.reviewAdapter();
+    if (next === 'stopping' && abortReason === undefined) active!.components.participants.review();
     if (!isPhaseBefore(phase, next)) return;
     const previous = phase;
     phase = next;
@@ -182,7 +175,7 @@ export function createRunner(options: RunnerOptions): Runner {
     start,
     abort,
     phase: () => phase,
-    awaitsMembers: () => active?.components.members?.hasStarted() === false,
+    isPreparing: () => active?.components.participants.isPreparing() === true,
     finished: () => phase === 'finished',
     progress: () => progressOf(active!),
     flush() {
@@ -194,7 +187,7 @@ export function createRunner(options: RunnerOptions): Runner {
   };
 }
 
-function progressOf({ run, components, driver, trialStage }: ActiveRun): RunProgress {
+function progressOf({ run, components, driver }: ActiveRun): RunProgress {
   const { nodes, clientProcesses, clients, relay } = components;
   const phase = run.phase();
   return {
@@ -203,7 +196,7 @@ function progressOf({ run, components, driver, trialStage }: ActiveRun): RunProg
     completed: clients.completedCount(),
     open: clients.openCount(),
     planned: driver.plannedOperations,
-    stage: trialStage?.() ?? driver.stage?.(),
+    stage: driver.stage?.(),
     awaited: [...nodes, ...clientProcesses.keys()].filter((id) => PHASE_HANDLERS[phase].isWaitingFor(components, id)),
     inFlight: relay.inFlight(),
   };

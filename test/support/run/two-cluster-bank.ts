@@ -13,6 +13,7 @@ import { createScenarioDriver } from '../../../src/run/drivers/scenario-driver.j
 import { createRunHeader } from '../../../src/run/header.js';
 import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
 import { sinkRecorderFactory } from '../../../src/run/recording.js';
+import { superviseNodes } from '../../../src/run/runner/participants.js';
 import { createRunner } from '../../../src/run/runner/runner.js';
 import { builtInProgram } from '../../../src/run/user-programs.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
@@ -65,7 +66,7 @@ export function twoClusterHistory(
   });
   const programs = Object.fromEntries(scenario.nodes.map(({ id, run }) => [id, builtInProgram(bank, id, run)]));
   const simulator = createSimulator({ seed, programs, inbox: scenario.network.inbox }, runner.listener);
-  runner.start(simulator);
+  runner.start(simulator, superviseNodes);
   simulator.run(runner.finished);
   return parseHistory(sink.bytes(), 'two-groups');
 }

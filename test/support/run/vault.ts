@@ -7,6 +7,7 @@ import { createSimulator } from '../../../src/hosts/sim/simulator.js';
 import { createScenarioDriver } from '../../../src/run/drivers/scenario-driver.js';
 import { createRunHeader } from '../../../src/run/header.js';
 import { sinkRecorderFactory } from '../../../src/run/recording.js';
+import { superviseNodes } from '../../../src/run/runner/participants.js';
 import { createRunner } from '../../../src/run/runner/runner.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 import type { Scenario } from '../../../src/scenario/scenario.js';
@@ -50,7 +51,7 @@ export function runVault(kind: VaultKind, seed: number): VaultOutcome {
   });
   const programs = { n1: vaultProgram(kind) as NodeProgram<never> };
   const simulator = createSimulator({ seed, programs, inbox: scenario.network.inbox }, runner.listener);
-  runner.start(simulator);
+  runner.start(simulator, superviseNodes);
   simulator.run(runner.finished);
   return summarize(parseHistory(sink.bytes(), 'vault'));
 }

@@ -5,12 +5,12 @@ import {
   FaultError,
   type FaultStartContext,
   type FaultTargets,
-  type OutsideAction,
   type PlannedFault,
 } from '../../../run/faults/fault.js';
 import { bindNodes, NODES_SCHEMA, parseMemberList } from '../../../run/faults/node-list.js';
 import { createMachineActions, createMachineFault } from '../../simulators/native/machine-fault.js';
-import { createOutsideFault } from './outside.js';
+import { createOutsideFault, NO_CONNECTION } from './outside.js';
+import type { OutsideAction } from './outside-plan.js';
 import type { ReplyChoice } from './reply-choice.js';
 
 /** In `to` and `from`, this stands for all clients. Their connections belong to the adapter, so the network cannot distinguish them. */
@@ -35,6 +35,9 @@ const says =
   'lets a request take effect, but discards its reply and resets the connection. It names members (n2, [n1, n2], a group, all or a role), or in real time a proxy under outside.proxies';
 const onProxy = createOutsideFault(name, says);
 const onMembers = createMachineFault({ name, says });
+
+/** Real members get no proxies for a fault that is not known in advance. */
+const GENERATED_REFUSAL = { nats: 'only a simulated member can lose a reply without a proxy under outside.proxies' };
 
 export const loseReply: Fault<Options> = {
   name,
@@ -83,9 +86,11 @@ export const loseReply: Fault<Options> = {
     (needsNoProxy(targets) && !targets.outside?.proxies.length ? onMembers : onProxy).sample!(targets, random),
   decide: () => undefined,
   actions: (options) => (isOnProxy(options) ? { begin: [], end: [] } : onMembers.actions!(options)),
+  whyMissed: NO_CONNECTION,
   outside: (options) => (isOnProxy(options) ? options : undefined),
   unsupported: (options) =>
     isOnProxy(options) ? { sim: 'a proxy exists only in real time, so name a member instead' } : {},
+  unsupportedIfGenerated: (options) => (isOnProxy(options) ? {} : GENERATED_REFUSAL),
 };
 
 /** It has no `sample`, because `random` and `nemesis` would then choose other faults for the same seed. */
@@ -117,6 +122,7 @@ export const loseRequest: Fault<MemberOptions> = {
   bind: (options, context) => bindEnds(options, 'from', context),
   decide: () => undefined,
   actions: createMachineActions('lose-request'),
+  unsupportedIfGenerated: () => GENERATED_REFUSAL,
 };
 
 /** Resolves the roles among the members, and among the requesters under `key`. */

@@ -1,5 +1,7 @@
-import type { FaultTargets, OutsideAction } from '../../../run/faults/fault.js';
+import type { FaultTargets } from '../../../run/faults/fault.js';
+import type { EndSlowFault } from '../../../run/relay/slow-faults.js';
 import type { MemberFault } from '../adapter/api/members.js';
+import type { ReplyChoice } from './reply-choice.js';
 
 /** A scenario's `outside` section, merged with its system's and with the defaults filled in. */
 export interface OutsidePlan {
@@ -28,20 +30,30 @@ export interface OutsideCommand {
   folder: string;
 }
 
+/** A fault of an outside system. `name` is that of the user's fault for `command`, and otherwise that of a proxy. */
+export interface OutsideAction extends ReplyChoice {
+  kind: 'command' | 'cut' | 'stall' | 'lose-reply';
+  name: string;
+}
+
+declare module '../../../run/faults/fault.js' {
+  interface Fault<Options> {
+    /** Returns what the fault does to a system outside the run. */
+    outside?(options: Options): OutsideAction | undefined;
+  }
+}
+
 /** Applies faults to a system outside the run. Unlike other faults, these take time to begin and to end. */
 export interface OutsideFaults {
   /** Begins a fault, and calls `onBegun` once it is in effect. Returns the function that ends it. */
-  begin(action: OutsideAction, onBegun: () => void): EndOutsideFault;
+  begin(action: OutsideAction, onBegun: () => void): EndSlowFault;
 }
 
 /** Follows the faults on the members of a cluster, which take time too. The last one ends only when the cluster has recovered. */
 export interface MemberFaults {
   /** Like OutsideFaults.begin. It is called before the fault's actions are applied, and so is the function that it returns. */
-  begin(fault: MemberFault, onBegun: () => void): EndOutsideFault;
+  begin(fault: MemberFault, onBegun: () => void): EndSlowFault;
 }
-
-/** `onEnded` is called after `onBegun`. `hits` counts the connections that a proxy's fault affected. */
-export type EndOutsideFault = (onEnded: (hits?: number) => void) => void;
 
 /** Returns the names that faults may refer to. */
 export function outsideTargetsOf(plan: OutsidePlan | undefined): FaultTargets['outside'] {

@@ -1,6 +1,9 @@
-import { type Fault, FaultError, type FaultTargets, type OutsideAction } from '../../../run/faults/fault.js';
+import { type Fault, FaultError, type FaultTargets } from '../../../run/faults/fault.js';
+import type { OutsideAction } from './outside-plan.js';
 
 /** The faults that act on a system outside the run, through the commands and proxies of a scenario's `outside`. */
+
+export const NO_CONNECTION = 'it affected no connection';
 
 export const outsideCommand = createOutsideFault(
   'command',
@@ -43,6 +46,7 @@ export function createOutsideFault(kind: OutsideAction['kind'], says: string): F
       return { [kind]: names[Math.floor(random('name') * names.length)] };
     },
     decide: () => undefined,
+    whyMissed: NO_CONNECTION,
     outside: (action) => action,
   };
 }

@@ -1,18 +1,11 @@
-import type { MessageInfo } from '../../../run/faults/fault.js';
 import type { KeyedFault } from '../../../run/relay/fault-decisions.js';
+import type { RequestHolds } from '../../../run/relay/fault-filter.js';
 
 /**
  * Follows the decoded requests and replies that `hold` has stopped. A hold ends with the next operation of a client. The wire does not show
  * which operation a request belongs to, but that one usually cannot end. It can if the request is background work, so an
  * operation that was the only open one when the hold began does not count.
  */
-export interface RequestHolds {
-  add(plan: KeyedFault, release: () => void): void;
-  /** Lets the request of a fault that has ended go on, if it has one. */
-  release(plan: KeyedFault): void;
-  onSend(message: MessageInfo): void;
-}
-
 export function createRequestHolds(clients: readonly string[], endSoon: (plan: KeyedFault) => void): RequestHolds {
   const names = new Set(clients);
   const waiting = new Set<string>();

@@ -12,7 +12,7 @@
 
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
-import type { OutsideAction } from '../../../run/faults/fault.js';
+import type { OutsideAction } from '../faults/outside-plan.js';
 import { isReplyChosen, REQUEST_TAIL_BYTES } from '../faults/reply-choice.js';
 
 /** Forwards TCP connections from a free loopback port, and applies `cut`, `stall` and `lose-reply` to them. */

@@ -1,7 +1,6 @@
 import { summarizeExit } from '../../../../checkers/more/protocol/exit-summary.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { AdapterSimulator } from '../../../history/header.js';
-import type { HostListener } from '../../../hosts/host.js';
 import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
 import { bindToCurrentCore } from '../../../support/shared-core.js';
 import type { MachineOptions, MachineSimulator } from '../../simulators/machine-simulator.js';
@@ -9,6 +8,7 @@ import { createMachineSimulator } from '../../simulators/machine-simulator.js';
 import type { NativeServer } from '../../simulators/native/program.js';
 import { NATIVE_DATA_FOLDER } from '../../simulators/native/settings.js';
 import type { NetworkLayout, PortForward } from '../../simulators/network/layout.js';
+import type { NetworkListener } from '../../simulators/network/network-listener.js';
 import { joinTaps, type TappedPacket } from '../../simulators/network/tap.js';
 import type { AdapterSettings } from '../adapter/adapter-main.js';
 import { parseConsoleCall } from '../adapter/api/console-protocol.js';
@@ -42,6 +42,7 @@ export interface SimulatedClusterOptions extends Omit<AdapterSettings, 'adapter'
 }
 
 export interface ClusterSimulator extends MachineSimulator {
+  readonly members: MemberHost;
   /** Runs a command beside the members. It ends the run. */
   inspect(request: InspectionRequest): Inspection;
 }
@@ -60,7 +61,7 @@ function withSimulatedPasswords(plan: MembersPlan): MembersPlan {
 export function createClusterSimulator(
   { plan, config, adapterSimulator, machine, ...settings }: SimulatedClusterOptions,
   options: MachineOptions,
-  listener: HostListener,
+  listener: NetworkListener,
 ): ClusterSimulator {
   if (plan.nodes.includes(ADAPTER_NAME) || ADAPTER_NAME in options.programs)
     throw new NotSimulableError(

@@ -1,4 +1,4 @@
-import type { RunClients } from '../../../run/runner/clients.js';
+import type { RunParts } from '../../../run/runner/participants.js';
 import type { RunContext } from '../../../run/runner/run-context.js';
 import { membersOf } from '../members/section.js';
 import { createLeaderWatch, isLeaderQueryDue, type LeaderWatch, type LeaderWatchPorts } from './leader-watch.js';
@@ -8,7 +8,7 @@ export interface LeaderPollingPorts extends LeaderWatchPorts {
   lastFaultAt(): number;
   /** Whether the adapter can name the leader. */
   canAsk(): boolean;
-  clients(): Pick<RunClients, 'openCount' | 'completedCount' | 'successCount'>;
+  clients(): RunParts['clients'];
 }
 
 const REPORT_INTERVAL = 50e6;

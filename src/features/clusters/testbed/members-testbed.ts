@@ -1,8 +1,19 @@
+import { faultImpactOf, scenarioFaultsOf } from '../../../../checkers/core/exercise/faults.js';
+import { type Obligation, obligate } from '../../../../checkers/core/obligations/obligation.js';
 import type { CapturedTraffic } from '../../../history/exchange.js';
-import type { Testbed } from '../../../run/testbed.js';
+import type { History } from '../../../history/history.js';
+import { type HostNeeds, nodesTestbed, type Testbed } from '../../../run/testbed.js';
+import type { Scenario } from '../../../scenario/scenario.js';
 import type { NetworkTap } from '../../simulators/network/tap.js';
+import { findUnsupportedMemberFault, whyOnlySimulated } from '../members/requirements.js';
+import { membersOf } from '../members/section.js';
+import { maskOutsideSource } from '../outside/recorded-source.js';
+import { outsideOf } from '../outside/section.js';
+import { actsOnTraffic, needsProxies, whyNoProxies } from '../setup/proxy-use.js';
+import { queuesRequests, withPatientClients } from './member-timeouts.js';
 import { membersSetup } from './members-setup.js';
 import { describeMemberSimulation, simulateMembers } from './simulate-members.js';
+import { openTrafficEvidence } from './traffic-evidence.js';
 
 declare module '../../../run/result.js' {
   interface TestbedOptions {
@@ -10,6 +21,12 @@ declare module '../../../run/result.js' {
     capturesTraffic?: boolean | undefined;
     /** Watches the members' traffic. Real members therefore get proxies. */
     tap?: NetworkTap | undefined;
+    /** Watches whatever traffic the run shows anyway. Only the testbed itself sets this. */
+    captureTap?: NetworkTap | undefined;
+    /** Decodes and saves the members' traffic even if the run passes. */
+    keepsTraffic?: boolean | undefined;
+    /** The file for the packets of a simulation. */
+    pcap?: string | undefined;
   }
 
   interface RunOutcome {
@@ -20,8 +37,56 @@ declare module '../../../run/result.js' {
 
 /** Unmodified servers, which Touchstone starts as `members` or finds `outside`. The run's nodes are their adapters. */
 export const membersTestbed: Testbed = {
+  ...nodesTestbed,
   name: 'members',
   setup: membersSetup,
+  needsRecordedCommands: (scenario, isSimulated) => outsideOf(scenario) !== undefined || !isSimulated,
+  whyUnsupported,
+  openEvidence: openTrafficEvidence,
+  maskSource: maskOutsideSource,
+  queuesRequests,
+  withSimulatedLimits: withPatientClients,
   describeSimulation: describeMemberSimulation,
   simulate: simulateMembers,
+  withRealTime: async (...args) => (await import('./real-members.js')).withRealMembers(...args),
+  listObligations: requireReachedSteps,
 };
+
+function whyUnsupported(...[scenario, host, checkFaults]: Parameters<Testbed['whyUnsupported']>): string | undefined {
+  const outside = outsideOf(scenario);
+  const members = membersOf(scenario);
+  if (host === 'sim') {
+    if (outside === undefined) return checkFaults();
+    return members === undefined
+      ? 'an outside system cannot be simulated, because it runs in real time. Run the scenario without --sim, or explore it with --nats.'
+      : 'the commands, variables and proxies under "outside" exist only in real time. Remove them, or run the scenario without --sim.';
+  }
+  return (
+    (host === 'nats' ? whyTrafficIsHidden(scenario) : undefined) ??
+    checkFaults(outside && 'Remove it') ??
+    (members && (whyOnlySimulated(members) ?? findUnsupportedMemberFault(scenario, scenario.faults)))
+  );
+}
+
+/** Returns an error message if a run in real time must decode the members' requests, but cannot. */
+function whyTrafficIsHidden(scenario: HostNeeds): string | undefined {
+  if (scenario.live !== undefined && scenario.faults.some(actsOnTraffic))
+    return 'a live run can act on the requests of members only with --sim.';
+  const obstacle = needsProxies(scenario) ? whyNoProxies(scenario) : undefined;
+  if (obstacle === undefined) return undefined;
+  const remedy = outsideOf(scenario) === undefined ? 'Change that, or run the scenario with --sim' : 'Change that';
+  return `the scenario acts on the requests of members, which cannot be decoded in real time here: ${obstacle}. ${remedy}.`;
+}
+
+/** A simulated run repeats the one in which a step was found. A real one may take another path. */
+function requireReachedSteps({ faults }: Scenario, history: History): Obligation[] {
+  if (history.header.host === 'sim') return [];
+  return faults.filter(actsOnTraffic).flatMap(({ number, fault: kind }) => {
+    const hasHit = faultImpactOf(history).faults.some(({ fault, touched }) => fault === number && touched > 0);
+    if (hasHit || scenarioFaultsOf(history)[number - 1]?.entry.optional === true) return [];
+    const why = `fault ${number} (${kind}) did not reach its request. In real time that may be chance, so run it again`;
+    return obligate('fault-effect', `fault ${number} (${kind}) reaches its request`, 'faults').open(why, {
+      cause: 'defect',
+    });
+  });
+}

@@ -4,20 +4,24 @@ import { keyedRandom } from '../../../hosts/node-api/random.js';
 import type { SimulatorOptions } from '../../../hosts/sim/simulator.js';
 import { scenarioProcesses } from '../../../run/header.js';
 import type { RunOutcome, TestbedOptions } from '../../../run/result.js';
+import type { RunParts } from '../../../run/runner/participants.js';
+import type { RunContext } from '../../../run/runner/run-context.js';
 import type { Testbed, TestbedSimulator } from '../../../run/testbed.js';
 import { udpGuaranteesOf } from '../../../scenario/conditions.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { isAutomaticSimulator } from '../../../scenario/simulator-choice.js';
 import { describeNativeInputs } from '../../simulators/native/native-inputs.js';
 import { listNativeCommands } from '../../simulators/native/native-nodes.js';
+import type { NetworkListener } from '../../simulators/network/network-listener.js';
 import { joinTaps } from '../../simulators/network/tap.js';
 import { mayLoseRequests, needsDecodedTraffic, startTrafficCapture } from '../capture/run-tap.js';
+import { findAdapterNeeds } from '../members/adapter-needs.js';
 import { epochOfDate } from '../members/member-date.js';
 import { membersOf } from '../members/section.js';
-import { findAdapterNeeds } from '../outside/scenario.js';
 import { createClusterSimulator } from '../simulated/cluster-simulator.js';
 import { findMemberInputs } from '../simulated/member-inputs.js';
 import { explainCertificateDate } from '../supervision/certificate-date.js';
+import { type MemberParticipants, superviseMembers } from './member-participants.js';
 
 export function describeMemberSimulation(scenario: Scenario): ReturnType<Testbed['describeSimulation']> {
   const date = membersOf(scenario)?.members.date;
@@ -35,11 +39,12 @@ function listNativeClients(scenario: Scenario): string[][] {
 
 export function simulateMembers(
   scenario: Scenario,
-  { capturesTraffic, snapshots, ...options }: SimulatorOptions & TestbedOptions,
+  { capturesTraffic, captureTap, snapshots, ...options }: SimulatorOptions & TestbedOptions,
   listener: HostListener,
 ): TestbedSimulator {
   const plan = membersOf(scenario)!;
   const capture = capturesTraffic ? startTrafficCapture(scenario) : undefined;
+  let supervised: Supervised;
   const simulator = createClusterSimulator(
     {
       plan,
@@ -51,13 +56,17 @@ export function simulateMembers(
     {
       ...options,
       udp: udpGuaranteesOf(scenario),
-      tap: joinTaps(capture?.tap, options.tap),
+      tap: joinTaps(capture?.tap ?? captureTap, options.tap),
       decodesTraffic: needsDecodedTraffic(scenario),
       mayLoseRequests: mayLoseRequests(scenario),
       epoch: epochOfDate(plan.members.date),
     },
-    listener,
+    wrapListener(listener, () => supervised),
   );
+  function supervise(run: RunContext, parts: () => RunParts): MemberParticipants {
+    supervised = { run, parts, participants: superviseMembers(run, parts, simulator.members) };
+    return supervised.participants;
+  }
   function conclude(outcome: RunOutcome, header: Header): RunOutcome {
     const { broken, output = [] } = outcome;
     const note = broken && explainCertificateDate(header, [broken, ...output.map(({ text }) => text)]);
@@ -67,7 +76,36 @@ export function simulateMembers(
       ...(capture && { traffic: capture.decode() }),
     };
   }
-  return Object.assign(simulator, { startsSlowly: true, conclude });
+  return Object.assign(simulator, { supervise, startsSlowly: true, conclude });
+}
+
+interface Supervised {
+  run: RunContext;
+  parts(): RunParts;
+  participants: MemberParticipants;
+}
+
+/** Takes what the members' machines do out of the runner's hands. The host exists before the run does, hence the function. */
+function wrapListener(listener: HostListener, current: () => Supervised): NetworkListener {
+  return {
+    ...listener,
+    packetSent: (packet) => current().participants.packets.decide(packet),
+    hasTotalLoss: (from, to) => current().participants.packets.hasTotalLoss(from, to),
+    wireMessage: (...message) => current().participants.onWireMessage(...message),
+    stalled(member, life, stall) {
+      const { run, parts, participants } = current();
+      if (!participants.members.has(member)) return listener.stalled?.(member, life, stall);
+      participants.members.stalled(member, stall.length);
+      // The history has no incarnations of members.
+      run.record({ v: 'run', k: 'member-stall', body: JSON.stringify({ member, life, ...stall }) });
+      parts().relay.triggers.onStall(member);
+    },
+    printed(member, life, text) {
+      const { parts, participants } = current();
+      if (participants.members.has(member)) parts().relay.triggers.onPrint(member, life, text);
+      else listener.printed?.(member, life, text);
+    },
+  };
 }
 
 /**

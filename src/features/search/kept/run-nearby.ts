@@ -15,8 +15,8 @@ import { runScenario } from '../../../run/run.js';
 import type { ScenarioRunOptions } from '../../../run/run-options.js';
 import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { pluralize } from '../../../support/pluralize.js';
-import { hasStallableNodes, listUnreachedStalls } from '../../simulators/stalls/plan.js';
-import { listedStallsOf } from '../../simulators/stalls/section.js';
+import { hasStallableNodes } from '../../simulators/stalls/plan.js';
+import { listedStallsOf, listUnreachedStalls } from '../../simulators/stalls/section.js';
 import { isDeath } from '../explore/tally.js';
 import { listPassedPlaces, planStallSchedules } from './moved-stalls.js';
 import {

@@ -26,7 +26,7 @@ import type { Report } from '../../../report/report.js';
 import { repeatThoroughly } from '../../../run/determinism.js';
 import { parseRecordedScenario } from '../../../run/open-scenario.js';
 import { isSystemCommand } from '../../../run/open-system.js';
-import { needsRecordedCommands } from '../../../run/unsupported-faults.js';
+import { testbedOf } from '../../../run/testbed.js';
 import { listInheritedNames, withClientCommand, withNodeCommand } from '../../../scenario/overrides.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { isDrivenBySection } from '../../../scenario/section.js';
@@ -153,7 +153,7 @@ export function describeMissingPrograms(
   const untrusted = whyConfigUntrusted(scenario, withoutConfirmed(scenario.config, request.config));
   if (untrusted !== undefined)
     return `replay never runs a command from a history: ${untrusted}. If you trust its value, repeat it with --config KEY=VALUE.`;
-  if (needsRecordedCommands(scenario, history.header.host === 'sim'))
+  if (testbedOf(scenario).needsRecordedCommands(scenario, history.header.host === 'sim'))
     return 'replay never runs a command from a history. To test the outside system again, run the scenario file.';
   const [command] = nodes.flatMap(({ run }) =>
     'command' in run && !isSystemCommand(definition, run) ? [run.command.map(quoteShellWord).join(' ')] : [],

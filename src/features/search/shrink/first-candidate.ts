@@ -1,5 +1,6 @@
 import { formatScenarioDuration } from '../../../hosts/node-api/duration.js';
-import { patienceOf, withPatientClients } from '../../../run/patience.js';
+import { patienceOf } from '../../../run/patience.js';
+import { testbedOf } from '../../../run/testbed.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import type { ShrinkCandidate } from './candidate.js';
@@ -77,7 +78,7 @@ export async function findFirstCandidate(
 
 /** A calm phase repeats its requests after a short timeout. As steps, they must not each wait for all of the patience. */
 function limitsOfSteps(scenario: Scenario, { rule }: FailingRun['violation']): ScenarioFields {
-  const { timeout } = withPatientClients(scenario).limits;
+  const { timeout } = testbedOf(scenario).withSimulatedLimits(scenario).limits;
   const limits = withPatienceOf(scenario, {
     ...((scenario.source as ScenarioFields).limits as ScenarioFields),
     ...(timeout !== scenario.limits.timeout && { timeout: formatScenarioDuration(timeout) }),

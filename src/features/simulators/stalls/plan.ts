@@ -1,9 +1,6 @@
-import type { History } from '../../../history/history.js';
-import { readStallEvents } from '../../../history/stall-events.js';
 import { traitsOf } from '../../../history/traits.js';
 import type { LinkStalls } from '../../../hosts/node-api/stalls.js';
 import { usesStdio } from '../../../hosts/node-api/transport.js';
-import { documentOf } from '../../../scenario/overrides.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { parseGoRunCommand } from '../../../support/go-command.js';
 import { hasNativeNodes } from '../native/native-nodes.js';
@@ -23,22 +20,6 @@ export function planStalls(scenario: Scenario): LinkStalls {
     longest: Math.min(LONGEST_STALL, shortestTimeout * SHARE_OF_TIMEOUT),
     ...(stalls ? { listed: stalls } : longStallsOf(scenario) && { long: longStallsOf(scenario) }),
   };
-}
-
-/** Returns the places at which a listed stall never happened, as after an edit that moves a line. */
-export function listUnreachedStalls(scenario: Pick<Scenario, 'plans'>, history: History): string[] {
-  const stalls = listedStallsOf(scenario) ?? [];
-  const unreached = new Set(stalls.map(({ at }) => at));
-  if (unreached.size > 0) for (const { at } of readStallEvents(history)) unreached.delete(at);
-  return [...unreached];
-}
-
-/** A kept failure needs no warning, because it looks for the new place. */
-export function warnUnreachedStalls(scenario: Scenario, history: History): string[] {
-  return (documentOf(scenario).kept ? [] : listUnreachedStalls(scenario, history)).map(
-    (at) =>
-      `no ${hasNativeNodes(scenario) ? 'thread' : 'goroutine'} stalled at ${at}; if that line has moved, change it under "stalls"`,
-  );
 }
 
 /** Returns whether a node has threads or goroutines that the simulator can stall. */

@@ -1,9 +1,13 @@
+import { noteOccurrence, obligate } from '../../../../checkers/core/obligations/obligation.js';
+import type { History } from '../../../history/history.js';
+import { readStallEvents } from '../../../history/stall-events.js';
 import type { ListedStall, LongStalls } from '../../../hosts/node-api/stalls.js';
 import type { ScenarioDocument } from '../../../scenario/document.js';
 import { documentOf } from '../../../scenario/overrides.js';
 import { resolvePositiveDuration } from '../../../scenario/resolve/durations.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { planOf, type Section, type SectionContext, withPlan } from '../../../scenario/section.js';
+import { hasNativeNodes } from '../native/native-nodes.js';
 import { STALLS_SCHEMA } from './schema.js';
 
 /** Without a plan, threads stall briefly and at random. */
@@ -20,6 +24,16 @@ export const stallsSection: Section<StallPlan> = {
   after: 'tolerates',
   isImplied: ({ value }) => value.targets !== undefined,
   resolve: resolveStalls,
+  whyOnlySimulated: ({ listed = [], long }) =>
+    listed.length > 0 || long ? 'only the simulator can stall threads. Run the scenario with --sim.' : undefined,
+  listObligations: (scenario, history, isWhole) => [
+    ...warnUnreachedStalls(scenario, history).map((why) =>
+      obligate('workload', 'the listed stalls happen', 'stalls').note(why),
+    ),
+    ...(isWhole && longStallsOf(scenario)
+      ? [noteOccurrence('a stall', 'stalls', readStallEvents(history).length > 0)]
+      : []),
+  ],
 };
 
 export const listedStallsOf = (scenario: Pick<Scenario, 'plans'>) => planOf(scenario, stallsSection)?.listed;
@@ -60,4 +74,20 @@ function resolveStalls(document: ScenarioDocument, known: SectionContext): Stall
     };
   });
   return { listed };
+}
+
+/** Returns the places at which a listed stall never happened, as after an edit that moves a line. */
+export function listUnreachedStalls(scenario: Pick<Scenario, 'plans'>, history: History): string[] {
+  const stalls = listedStallsOf(scenario) ?? [];
+  const unreached = new Set(stalls.map(({ at }) => at));
+  if (unreached.size > 0) for (const { at } of readStallEvents(history)) unreached.delete(at);
+  return [...unreached];
+}
+
+/** A kept failure needs no warning, because it looks for the new place. */
+function warnUnreachedStalls(scenario: Scenario, history: History): string[] {
+  return (documentOf(scenario).kept ? [] : listUnreachedStalls(scenario, history)).map(
+    (at) =>
+      `no ${hasNativeNodes(scenario) ? 'thread' : 'goroutine'} stalled at ${at}; if that line has moved, change it under "stalls"`,
+  );
 }

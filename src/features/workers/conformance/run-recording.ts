@@ -1,13 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { ADAPTER_NAME } from '../../../history/event.js';
-import { scenarioProcesses } from '../../../run/header.js';
+import { recordedScenarioSource, scenarioProcesses } from '../../../run/header.js';
 import type { RecordedSimulation } from '../../../run/run-options.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { closedRecord } from '../../../support/closed-record.js';
 import { isCertainlyValid } from '../../../support/schema-fast-path.js';
 import { withPlaceholders } from '../../../support/secret-placeholders.js';
-import { recordedScenarioSource } from '../../clusters/outside/scenario.js';
 import { MAX_OBJECT_BYTES } from '../queue/job-objects.js';
 import { decodeQueueJson } from '../queue/messages.js';
 import { PASSED_RUN_SCHEMA, type PassedRun } from './passed-run.js';

@@ -1,5 +1,6 @@
-import type { FaultKind, FaultKindOn } from '../../../../history/fault-kinds.js';
+import type { FaultKind } from '../../../../history/fault-kinds.js';
 import { parseDuration } from '../../../../hosts/node-api/duration.js';
+import type { MachineChange } from '../../../../run/faults/fault.js';
 import type { PrintsSection } from './prints.js';
 import type { DeclaredRequest } from './requests.js';
 
@@ -277,12 +278,4 @@ export interface MemberFault {
   channels: readonly MemberChannel[];
   /** For a fault on machines: see MachineChange. An action and a failover have a `name`. */
   options?: MachineChange['options'];
-}
-
-/** The beginning or the end of a fault on the simulated machine of one member. */
-export interface MachineChange {
-  node: string;
-  kind: FaultKindOn<'machine'>;
-  phase: 'begin' | 'end';
-  options: Record<string, unknown>;
 }

@@ -3,7 +3,7 @@ import { createSimulator, type Simulator, type SimulatorOptions } from '../../..
 import { createNativeLinkCommand } from '../../../simulators/lockstep/environment.js';
 import { linkProgram } from '../../../simulators/machine-simulator.js';
 import { findNativeProgram } from '../../../simulators/native/program.js';
-import type { ProgramEnd } from '../program-host.js';
+import type { ProgramEnd, ProgramHost } from '../program-host.js';
 import type { WholeProgram } from '../whole-program.js';
 import { createOutputCollector, placeInput } from './program-io.js';
 
@@ -29,7 +29,7 @@ export function createProgramSimulator(
   program: WholeProgram,
   options: Omit<SimulatorOptions, 'programs'>,
   listener: HostListener,
-): Simulator {
+): Simulator & { program: ProgramHost } {
   const collector = createOutputCollector(program);
   const located = findNativeProgram(program.command);
   const inputPath = `/run/tmp/${program.input.name}`;

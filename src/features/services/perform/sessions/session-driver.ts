@@ -1,5 +1,6 @@
 import type { RunControl } from '../../../../run/run-options.js';
 import type { GivenLimits } from '../trial/cross-trial-state.js';
+import { toMemberRunPorts } from '../trial/member-run-ports.js';
 import { startTask, type TrialTask } from '../trial/task.js';
 import type { TrialPorts } from '../trial/trial-ports.js';
 import { type SharedMembers, shareMembers } from './shared-members.js';
@@ -25,7 +26,9 @@ export function createSessionDriver(givenLimits: GivenLimits) {
     stepRows: [],
     start() {},
     // The run calls this once the members have started, instead of sending its own requests. Calling `finish` ends the run.
-    takeOver(ports, finish) {
+    takeOver(given, finish) {
+      given.startFaults();
+      const ports = toMemberRunPorts(given);
       running = { ports, shared: shareMembers(ports, givenLimits), finish };
       pause = Promise.withResolvers<void>();
       ready.resolve();

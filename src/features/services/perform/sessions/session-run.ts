@@ -5,8 +5,9 @@ import type { Recorder } from '../../../../history/recorder.js';
 import type { NodeOutput } from '../../../../hosts/sim/simulator.js';
 import { RunNotStartedError } from '../../../../run/not-started-error.js';
 import type { RunOutcome } from '../../../../run/result.js';
-import { nameRun, performRun, type RunCleanup } from '../../../../run/run.js';
+import { nameRun, performRun } from '../../../../run/run.js';
 import type { RunControl, ScenarioRunOptions, StartedRun } from '../../../../run/run-options.js';
+import type { RunCleanup } from '../../../../run/testbed.js';
 import type { Scenario } from '../../../../scenario/scenario.js';
 import { guardFolder, removeGuardedFolder } from '../../../../support/process-groups.js';
 import { createTrafficCapture } from '../../../clusters/capture/traffic-capture.js';
@@ -46,13 +47,13 @@ export function startSessionRun(
     const place = {
       run: nameRun(scenario, options.host),
       folder,
-      tap: joinTaps(capture.tap, connections.tap),
       afterVerdict: (cleanup: RunCleanup) => cleanups.push(cleanup),
     };
     try {
       // This lets the caller register its first task, which must see the progress of the start.
       await Promise.resolve();
-      outcome = await performRun(scenario, { ...options, out: folder }, control, place);
+      const tap = joinTaps(capture.tap, connections.tap);
+      outcome = await performRun(scenario, { ...options, out: folder, tap }, control, place);
       // The outcome may lack the output of the members. It is then read from their log files now, before the folder is removed.
       outcome = { ...outcome, output: outcome.output ?? readLogFiles(folder) };
     } catch (error) {

@@ -107,7 +107,7 @@ export async function compareOnSession(
     history: session.excerpt(scenario, ranges),
     outcome: { ...session.stopped(), stepRows: [], output: session.takeOutput(), isExcerpt: true },
     seconds: 0,
-    readTraffic: () => selectTraffic(session, ranges),
+    readRest: () => ({ traffic: selectTraffic(session, ranges) }),
   };
 }
 

@@ -1,10 +1,10 @@
 import { canonicalJson } from '../../../../history/json/exact-json.js';
 import type { KnownNoise, StoreChange, TrialEvent } from '../../../../history/trial-events.js';
-import type { MemberRunPorts } from '../../../../run/drivers/driver.js';
 import { getOrCreate } from '../../../../support/collections.js';
 import type { UnmovedCounters } from '../../../clusters/adapter/api/adapter-protocol.js';
 import type { DataSource } from '../../plan/unseen-writes.js';
 import type { EventRange } from './excerpt.js';
+import type { MemberRunPorts } from './member-run-ports.js';
 import type { LoneTrace, SerialRequest } from './trial-plans.js';
 import { type TrialTraffic, watchTrialTraffic } from './trial-traffic.js';
 

@@ -1,4 +1,4 @@
-import type { MemberRunPorts } from '../../../../run/drivers/driver.js';
+import type { MemberRunPorts } from './member-run-ports.js';
 
 /**
  * Work that waits for the callbacks of a run. A simulation never returns to the event loop, so promises cannot be used. A task is a

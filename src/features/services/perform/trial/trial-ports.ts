@@ -2,12 +2,13 @@ import { classifyReply } from '../../../../../checkers/analysis/classify-reply.j
 import { unwrapResult } from '../../../../history/references.js';
 import type { TrialRequest } from '../../../../history/trial-events.js';
 import type { OperationCompletion } from '../../../../run/clients/session.js';
-import type { MemberRunPorts } from '../../../../run/drivers/driver.js';
 import { runGiven } from '../../../../run/drivers/given.js';
 import type { RunContext } from '../../../../run/runner/run-context.js';
 import type { GroupChange, StateCall } from '../../../clusters/adapter/api/adapter-protocol.js';
 import { memberTimeoutOf } from '../../../clusters/adapter/api/members.js';
 import { membersOf } from '../../../clusters/members/section.js';
+import { createGivenWaits } from '../../../clusters/supervision/given-waits.js';
+import type { MemberRunPorts } from './member-run-ports.js';
 import { awaitCallback, type TrialTask } from './task.js';
 import { undoPreparation } from './unserved-requests.js';
 
@@ -55,9 +56,10 @@ export function* sendGiven(ports: TrialPorts): TrialTask<string | undefined> {
   const { run, context, members, givenSession: session } = ports;
   if (session === undefined) return undefined;
   // If the service was still starting, `runGiven` repeats requests. It calls this to undo what the earlier attempt has written.
-  const restoreStores = (then: (wasChanged: boolean) => void) => undoPreparation(ports, then);
+  const undo = (then: (wasChanged: boolean) => void) => undoPreparation(ports, then);
+  const waits = createGivenWaits(run, members.settling, context.awaitSettled);
   return yield* awaitCallback<string | undefined>((then) =>
-    runGiven(run.scenario, { session, context, settling: members.settling, restoreStores }, then),
+    runGiven(run.scenario, { session, context, waits, undo }, then),
   );
 }
 

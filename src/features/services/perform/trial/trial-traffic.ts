@@ -1,7 +1,7 @@
 import { ADAPTER_NAME } from '../../../../history/event.js';
 import type { TrafficExchange } from '../../../../history/exchange.js';
-import type { MemberRunPorts } from '../../../../run/drivers/driver.js';
 import type { WireMessage } from '../../../clusters/traffic/conversation.js';
+import type { MemberRunPorts } from './member-run-ports.js';
 
 /**
  * The network traffic of the running members, divided at the start of the current trial. An exchange is a request with its reply. In a

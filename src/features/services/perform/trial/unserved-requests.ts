@@ -1,10 +1,10 @@
 import type { StoreChange } from '../../../../history/trial-events.js';
-import type { MemberRunPorts } from '../../../../run/drivers/driver.js';
 import type { StateCall } from '../../../clusters/adapter/api/adapter-protocol.js';
 import { memberTimeoutOf } from '../../../clusters/adapter/api/members.js';
 import { hasSavedStore, membersOf } from '../../../clusters/members/section.js';
 import { pauseBeforeRepeat } from '../../../clusters/supervision/first-answer.js';
 import { trialsOf } from '../../definition/trials.js';
+import type { MemberRunPorts } from './member-run-ports.js';
 import { sleep, type TrialTask } from './task.js';
 
 /**

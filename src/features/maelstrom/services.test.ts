@@ -1,12 +1,13 @@
+import { MAELSTROM_SERVICES } from '../../history/event.js';
+import { keyedRandom, randomSequence } from '../../hosts/node-api/random.js';
+import { startService } from '../../run/relay/services.js';
 import {
   createLinKvService,
+  createLinTsoService,
   createLwwKvService,
   createSeqKvService,
   SEQ_KV_STATES,
-} from '../../features/maelstrom/key-value-services.js';
-import { MAELSTROM_SERVICES } from '../../history/event.js';
-import { keyedRandom, randomSequence } from '../../hosts/node-api/random.js';
-import { createLinTsoService, startService } from './services.js';
+} from './key-value-services.js';
 
 const read = (key: unknown) => ({ type: 'read', key });
 const write = (key: unknown, value: unknown) => ({ type: 'write', key, value });

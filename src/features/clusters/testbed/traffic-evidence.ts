@@ -1,0 +1,28 @@
+import { hasServerErrorNote } from '../../../../checkers/core/verdict.js';
+import type { Testbed } from '../../../run/testbed.js';
+import { isDrivenBySection } from '../../../scenario/section.js';
+import { joinTaps } from '../../simulators/network/tap.js';
+import { openPcapFile } from '../capture/pcap-file.js';
+import { omitStateTraffic, startTrafficCapture, writeTraffic } from '../capture/run-tap.js';
+import { chooseProxyUse } from '../setup/proxy-use.js';
+
+/** Captures the members' traffic. Decoding is costly, so the traffic is saved only if it has something to explain. */
+export const openTrafficEvidence: Testbed['openEvidence'] = (scenario, { tap, pcap, keepsTraffic }, source) => {
+  const isCaptured =
+    source === 'sim' || (source === 'nats' && chooseProxyUse(scenario, tap !== undefined) !== undefined);
+  const capture = isCaptured ? startTrafficCapture(scenario) : undefined;
+  const pcapFile = source === 'sim' && pcap !== undefined ? openPcapFile(pcap) : undefined;
+  return {
+    options: { captureTap: joinTaps(capture?.tap, pcapFile?.tap) },
+    save(result, folder, readRest) {
+      const hasPassed = result.verdict.verdict === 'pass' && result.asExpected;
+      if (hasPassed && !keepsTraffic && !hasServerErrorNote(result.checks)) return result;
+      const captured = result.traffic ?? readRest?.().traffic ?? capture?.decode();
+      if (captured === undefined) return result;
+      const traffic = isDrivenBySection(scenario) ? omitStateTraffic(captured, result.log) : captured;
+      writeTraffic(folder, traffic, result.log);
+      return { ...result, traffic };
+    },
+    close: () => pcapFile?.close(),
+  };
+};
