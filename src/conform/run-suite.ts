@@ -18,7 +18,7 @@ import { describeInterruptedRun } from '../app/run/interrupted-run.js';
 import { type PlannedRun, planSeeds } from '../app/run/plan-runs.js';
 import { findComparisonFinding } from '../features/services/compare/findings/explain-finding.js';
 import { type FirstRaces, repeatFirstRequests, type SuiteContext } from '../features/services/conform/first-races.js';
-import { shareMembers } from '../features/services/conform/shared-executor.js';
+import { createSharedExecutor } from '../features/services/conform/shared-executor.js';
 import { trialsOf } from '../features/services/definition/trials.js';
 import { matchesIgnored } from '../features/services/model/trials.js';
 import { canShareMembers } from '../features/services/perform/sessions/session-pool.js';
@@ -116,7 +116,7 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
   const sharesMembers = selected.some(({ scenario }) => canShareMembers(scenario));
   // The test of determinism must start the members again, so it waits until the user has seen the first verdict.
   const execution = { sessions, context: estimate.context, afterLocalRun: testDeterminism };
-  const executor = sharesMembers ? shareMembers(jobs, execution) : jobs;
+  const executor = sharesMembers ? createSharedExecutor(jobs, execution) : jobs;
   const { isCutShort } = await executeRuns(planned, executor, request, estimate.context, {
     isUnordered,
     findEarlier: (index) => firstRaces.find(planned[index].scenario),

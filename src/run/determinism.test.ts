@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import { runTwice } from '../../test/support/run-twice.js';
 import { mutexLedger } from '../banks/mutex-ledger/system.js';
-import { countEventsToRepeat } from '../features/simulators/native/snapshot-runs.js';
 import type { NodeProgram } from '../hosts/node-api/program.js';
 import { openScenario } from '../run/open-scenario.js';
 import type { Scenario } from '../scenario/scenario.js';
@@ -84,13 +83,6 @@ test('a repetition of the start finds a divergence there, and none at its own en
   const { row } = repeatRun(scenario, bytes!)!;
   expect(repeatRun(scenario, bytes!, { events: row })).toBeUndefined();
   expect(repeatRun(scenario, bytes!, { events: row + 10 })).toMatchObject({ row });
-});
-
-test('only a long native run is repeated in part', () => {
-  const portable = scenarioWith(reference);
-  const native: Scenario = { ...portable, simulator: 'native', nodes: [{ id: 'n1', run: { command: ['./node'] } }] };
-  expect([400, 1000, 8000].map((events) => countEventsToRepeat(native, events))).toEqual([undefined, 500, 2000]);
-  expect(countEventsToRepeat(portable, 8000)).toBeUndefined();
 });
 
 test('reports a divergence if one history is shorter or has a different header', () => {

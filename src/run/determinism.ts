@@ -51,7 +51,7 @@ export function repeatThoroughly(
 
 /**
  * Repeats the run that produced `history` if it is one of the first failures of its kind, or falls into the sample.
- * `position` counts the runs, and `occurrences` the earlier ones that have failed in the same way.
+ * `position` counts the runs, and `occurrences` counts the earlier ones that have failed in the same way.
  */
 export function repeatIfDue(
   scenario: Scenario,

@@ -5,6 +5,7 @@ import { NotSimulableError } from '../hosts/sim/not-simulable-error.js';
 import type { SimulatorOptions } from '../hosts/sim/simulator.js';
 import { faultModelOf } from '../scenario/conditions.js';
 import type { Scenario } from '../scenario/scenario.js';
+import { isAutomaticSimulator } from '../scenario/simulator-choice.js';
 import { yieldToEventLoop } from '../support/real-timers.js';
 import { withFatalSigterm } from '../support/sigterm.js';
 import { createScenarioDriver, type ScenarioDriver } from './drivers/scenario-driver.js';
@@ -127,7 +128,7 @@ export function simulate(
       throw new RunInterruptedError({ scenario: chosen, recorded: { history: target.bytes(), outcome } });
     return outcome;
   }
-  if (!launcherOf(scenario).fallsBackPerRun) return recordTo(sink, scenario);
+  if (!launcherOf(scenario).fallsBackPerRun || !isAutomaticSimulator(scenario)) return recordTo(sink, scenario);
   return tryLaunchersForRun(scenario, (chosen) => {
     // A refused attempt must not reach the sink.
     const buffer = memorySink();

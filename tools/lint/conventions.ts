@@ -84,7 +84,6 @@ const KNOWS_MEMBERS = [
   'src/app/run/host-choice.ts',
   'src/features/simulators/launchers.ts',
   'src/features/clusters/outside/scenario.ts',
-  'src/run/process-programs.ts',
   'src/run/runner/components.ts',
   'src/run/runner/phase-handlers.ts',
   'src/run/simulate.ts',

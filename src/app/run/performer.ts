@@ -12,19 +12,19 @@ import type { RunRequest } from '../options/run-request.js';
  */
 export interface Performer {
   name: string;
-  appliesTo(run: Pick<ActiveRun, 'scenario' | 'hooks'> & { isSimulated: boolean }): boolean;
-  perform?(run: ActiveRun, usual: (run: ActiveRun) => Promise<PerformedRun>): Promise<PerformedRun>;
+  appliesTo(run: Pick<PendingRun, 'scenario' | 'hooks'> & { isSimulated: boolean }): boolean;
+  perform?(run: PendingRun, usual: (run: PendingRun) => Promise<PerformedRun>): Promise<PerformedRun>;
   /** May run the scenario or others again, and returns the run to report. */
-  confirm?(run: ActiveRun, performed: PerformedRun, usual: ConfirmRun): Promise<PerformedRun>;
+  confirm?(run: PendingRun, performed: PerformedRun, usual: ConfirmRun): Promise<PerformedRun>;
   /** Set if it starts workers of its own, so that the run must not be hosted. */
   startsWorkers?: boolean;
   /** Stops what it has kept running for the later runs of a worker. */
   close?(): Promise<void>;
 }
 
-export type ConfirmRun = (run: ActiveRun, performed: PerformedRun) => Promise<PerformedRun>;
+export type ConfirmRun = (run: PendingRun, performed: PerformedRun) => Promise<PerformedRun>;
 
-export interface ActiveRun {
+export interface PendingRun {
   scenario: Scenario;
   options: ScenarioRunOptions;
   request: RunRequest;
@@ -82,13 +82,14 @@ export function listPerformers(run: Parameters<Performer['appliesTo']>[0]): Perf
 
 /** Calls `plain` within the performers that apply to the run, and has them confirm its result. */
 export async function withPerformers(
-  run: ActiveRun,
-  plain: (run: ActiveRun) => Promise<PerformedRun>,
+  run: PendingRun,
+  plain: (run: PendingRun) => Promise<PerformedRun>,
 ): Promise<PerformedRun> {
   let performAll = plain;
   let confirmAll: ConfirmRun = async (_run, performed) => performed;
   for (const { perform, confirm } of listPerformers({ ...run, isSimulated: run.options.host.kind === 'sim' })) {
-    const [usualPerform, usualConfirm] = [performAll, confirmAll];
+    const usualPerform = performAll;
+    const usualConfirm = confirmAll;
     if (perform) performAll = (given) => perform(given, usualPerform);
     if (confirm) confirmAll = (given, performed) => confirm(given, performed, usualConfirm);
   }

@@ -22,7 +22,7 @@ import { checkOverridesOf, formatOptions, parseOptions, type RunRequest } from '
 import { createOutputDirectory } from '../reports/output-paths.js';
 import { describeHostChoice, type HostChoice, hostChoiceFlags, noteRealTimeRun } from './host-choice.js';
 import { createProgramPreparer } from './launcher-fallback.js';
-import type { ActiveRun, PerformedRun, RunHooks } from './performer.js';
+import type { PendingRun, PerformedRun, RunHooks } from './performer.js';
 import { withPerformers } from './performer.js';
 import type { PlannedRun } from './plan-runs.js';
 import { buildRunReport } from './run-report.js';
@@ -81,7 +81,7 @@ export async function runAndReport(
 }
 
 /** If a launcher refuses a program, here or on a worker, repeats the run here with the next one. */
-function runWithAnyLauncher({ scenario, options, context, hooks }: ActiveRun): Promise<PerformedRun> {
+function runWithAnyLauncher({ scenario, options, context, hooks }: PendingRun): Promise<PerformedRun> {
   async function attempt(next?: SimulatorChoice): Promise<PerformedRun> {
     const recorded = next ? undefined : hooks.recorded?.();
     const chosen = next

@@ -26,7 +26,7 @@ export interface NetworkOptions {
   udp?: UdpGuarantees | undefined;
 }
 
-export interface MachineOptions extends Omit<SimulatorOptions, 'programs'>, NetworkOptions {
+export interface MachineSimulatorOptions extends Omit<SimulatorOptions, 'programs'>, NetworkOptions {
   programs: Readonly<Record<string, SimulatorOptions['programs'][string] | LinkCommand>>;
 }
 
@@ -37,7 +37,7 @@ export interface MachineSimulator extends Omit<Simulator, 'start'> {
 }
 
 /** Creates a simulator for a caller that chooses the machines' commands and addresses itself. */
-export function createMachineSimulator(options: MachineOptions, listener: NetworkListener): MachineSimulator {
+export function createMachineSimulator(options: MachineSimulatorOptions, listener: NetworkListener): MachineSimulator {
   const programs = Object.fromEntries(
     Object.entries(options.programs).map(([node, one]) => [node, 'command' in one ? linkProgram(one) : one]),
   );

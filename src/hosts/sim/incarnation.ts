@@ -25,7 +25,7 @@ export interface SimulatedCode {
   outputText?(): string;
   /** Passes the code's stores through memory maps to the disk. */
   flushMappings?(): void;
-  /** Called when the cluster of a member is ready. */
+  /** Called when all machines of the run are ready. */
   finishStartup?(): void;
   /** Whether the code has failed in the step whose effects are being applied. */
   isFailing?(): boolean;

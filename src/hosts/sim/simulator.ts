@@ -64,7 +64,7 @@ export interface NodeOutput {
   node: string;
   incarnation: number;
   text: string;
-  /** Set for a log of a cluster's member, which covers all its incarnations. It is relative to the run's folder. */
+  /** Set for a log that covers all incarnations of a machine. It is relative to the run's folder. */
   file?: string;
 }
 

@@ -3,7 +3,7 @@ import { ADAPTER_NAME } from '../../../history/event.js';
 import type { AdapterSimulator } from '../../../history/header.js';
 import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
 import { bindToCurrentCore } from '../../../support/shared-core.js';
-import type { MachineOptions, MachineSimulator } from '../../simulators/machine-simulator.js';
+import type { MachineSimulator, MachineSimulatorOptions } from '../../simulators/machine-simulator.js';
 import { createMachineSimulator } from '../../simulators/machine-simulator.js';
 import type { NativeServer } from '../../simulators/native/program.js';
 import { NATIVE_DATA_FOLDER } from '../../simulators/native/settings.js';
@@ -60,7 +60,7 @@ function withSimulatedPasswords(plan: MembersPlan): MembersPlan {
 /** Simulates a system with `members`. Each member is a machine under the native link, and the adapter has one more. */
 export function createClusterSimulator(
   { plan, config, adapterSimulator, machine, ...settings }: SimulatedClusterOptions,
-  options: MachineOptions,
+  options: MachineSimulatorOptions,
   listener: NetworkListener,
 ): ClusterSimulator {
   if (plan.nodes.includes(ADAPTER_NAME) || ADAPTER_NAME in options.programs)
@@ -257,7 +257,7 @@ export function createClusterSimulator(
 function placeMembers(
   plan: MembersPlan,
   config: Cluster['config'],
-  { epoch }: MachineOptions,
+  { epoch }: MachineSimulatorOptions,
 ): { cluster: Cluster; setups: MemberSetup[]; layout: NetworkLayout } {
   const sharesLocalhost = plan.members.network === 'shared';
   const planned = planMembers(plan);

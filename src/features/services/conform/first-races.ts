@@ -13,7 +13,7 @@ import { canonicalJson } from '../../../history/json/exact-json.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { trialsOf } from '../definition/trials.js';
 import { canShareMembers, type SessionPool } from '../perform/sessions/session-pool.js';
-import { shareMembers } from './shared-executor.js';
+import { createSharedExecutor } from './shared-executor.js';
 
 /** What all runs of one command share. */
 export interface SuiteContext {
@@ -49,7 +49,7 @@ export function createFirstRaces(suiteContext: SuiteContext) {
     const planned = planRuns(scenarios, request, context);
     // The repetition also tests the snapshots, which make later starts cheaper. The pool keeps its result for run-suite.ts.
     const afterLocalRun = async () => void (await repeatFirstRequests(suiteContext));
-    await executeRuns(planned, shareMembers(1, { sessions, context, afterLocalRun }), request, context, {
+    await executeRuns(planned, createSharedExecutor(1, { sessions, context, afterLocalRun }), request, context, {
       isOver: () => performance.now() >= deadline,
       shouldStop: ({ code }) => code !== EXIT.asExpected,
       onRun(run) {

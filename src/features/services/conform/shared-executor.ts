@@ -18,7 +18,7 @@ export interface SharedExecution {
 }
 
 /** Returns an executor that lets scenarios with trials share their members. `jobs` is as in `executeRuns`. */
-export function shareMembers(
+export function createSharedExecutor(
   jobs: number | RunExecutor,
   { sessions, context, afterLocalRun }: SharedExecution,
 ): RunExecutor {

@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { listFindingIds } from '../../../../checkers/core/finding-id.js';
 import { concludeIncomplete } from '../../../../checkers/core/obligations/conclude.js';
 import type { AppContext } from '../../../app/context.js';
-import type { ActiveRun, PerformedRun, Performer, RunSharing } from '../../../app/run/performer.js';
+import type { PendingRun, PerformedRun, Performer, RunSharing } from '../../../app/run/performer.js';
 import { LinkLimitError } from '../../../hosts/sim/not-simulable-error.js';
 import { escapeTerminal } from '../../../report/escape.js';
 import { firstDivergence } from '../../../run/divergence.js';
@@ -39,8 +39,8 @@ export const nativePerformer: Performer = {
 
 /** If the simulator refuses a restored program, repeats the run without snapshots. */
 async function performFromSnapshots(
-  run: ActiveRun,
-  usual: (run: ActiveRun) => Promise<PerformedRun>,
+  run: PendingRun,
+  usual: (run: PendingRun) => Promise<PerformedRun>,
 ): Promise<PerformedRun> {
   const snapshots = run.hooks.sharesStartups ? allowSnapshots(run.scenario, 'dated') : undefined;
   const performed = await usual({ ...run, options: { ...run.options, snapshots } }).catch((error) => {

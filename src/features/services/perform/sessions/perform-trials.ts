@@ -1,4 +1,4 @@
-import type { ActiveRun, ConfirmRun, PerformedRun, RunHooks } from '../../../../app/run/performer.js';
+import type { ConfirmRun, PendingRun, PerformedRun, RunHooks } from '../../../../app/run/performer.js';
 import { rerunArguments } from '../../../../app/run/run-one.js';
 import type { Report } from '../../../../report/report.js';
 import type { RunResult } from '../../../../run/result.js';
@@ -35,8 +35,8 @@ export async function closeWorkerSessions(): Promise<void> {
 }
 
 export async function performTrials(
-  run: ActiveRun,
-  usual: (run: ActiveRun) => Promise<PerformedRun>,
+  run: PendingRun,
+  usual: (run: PendingRun) => Promise<PerformedRun>,
 ): Promise<PerformedRun> {
   const { scenario, options, hooks } = run;
   const trials = trialsOf(scenario);
@@ -47,7 +47,11 @@ export async function performTrials(
   return usual(run);
 }
 
-export async function confirmTrials(run: ActiveRun, performed: PerformedRun, usual: ConfirmRun): Promise<PerformedRun> {
+export async function confirmTrials(
+  run: PendingRun,
+  performed: PerformedRun,
+  usual: ConfirmRun,
+): Promise<PerformedRun> {
   const { options, request, hooks } = run;
   const alone = await confirmFinding(performed.result, options, { ...hooks, sessions: sessionsOf(hooks) });
   const screened = alone && performed.result;
