@@ -1,7 +1,6 @@
 import { GIVEN_CLIENT, harnessOf } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
-import { createFieldScanner } from '../../src/history/json/field-scanner.js';
-import { createNameInterner } from '../../src/history/json/interner.js';
+import { createTextFieldReader } from '../../src/history/json/text-field.js';
 import { inOwnWords } from '../../src/history/meaning.js';
 import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
 import { rowsOfKind } from './event-index.js';
@@ -79,6 +78,8 @@ function readOperations(history: History) {
     isHarness: (operation: number) => isHarness[session[operation]] === 1,
     /** Whether it only prepares the scenario. Checks see its effect, but it exercises nothing. */
     isGiven: (operation: number) => hasGiven && history.processes[session[operation]].participant === GIVEN_CLIENT,
+    /** The field `do` of the arguments. */
+    name: createNameReader(history, invoke),
     /** The arguments, and the result of an `ok` completion (`{}` otherwise). Each call returns a new object. */
     args: (operation: number): Fields => history.body(invoke[operation]),
     result: (operation: number): Fields => (ending[operation] === ENDED_OK ? history.body(end[operation]) : {}),
@@ -126,14 +127,17 @@ const NOT_A_CLIENT_EVENT = -1;
 /** Reads the `at` field of each invocation. Scans the bytes without parsing, because there are many invocations. */
 function readTargetNodes(history: History, invokes: Int32Array): Int32Array {
   if (history.header.nodes.length === 0) return new Int32Array(invokes.length).fill(-1);
-  const fields = createFieldScanner(history, ['at']);
-  const names = createNameInterner();
-  const participants: number[] = [];
+  const read = createTextFieldReader(history, 'at');
   return invokes.map((row) => {
-    const offset = fields.scan(row) ? fields.offsets[0] : -1;
-    const name = offset < 0 ? -1 : names.at(fields.bytes(), offset);
-    if (name < 0) return -1;
-    participants[name] ??= history.participantOf(names.list[name]);
-    return participants[name];
+    const name = read(row);
+    return name === undefined ? -1 : history.participantOf(name);
   });
+}
+
+/** Returns a function that reads an operation's name. It parses no body, because many checks need only the name. */
+function createNameReader(history: History, invokes: Int32Array): (operation: number) => unknown {
+  const parse = (operation: number): unknown => history.body(invokes[operation]).do;
+  if (history.isParsed || inOwnWords(history) !== history) return parse;
+  const read = createTextFieldReader(history, 'do');
+  return (operation) => read(invokes[operation]) ?? parse(operation);
 }

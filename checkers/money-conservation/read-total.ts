@@ -21,21 +21,24 @@ export function checkReadTotals(bank: MoneyContext, known?: KnownBank): void {
   const { config, spec } = bank.history.header;
   const operations = clientOperationsOf(bank.history);
   const accounts = new Set<string>();
-  const reads: number[] = [];
+  const all: Read[] = [];
   for (let i = 0; i < operations.count; i++) {
-    const { do: what, from, to } = operations.args(i);
-    const isRead = isReadOfAll(spec, what) && operations.ending[i] === ENDED_OK;
-    if (isRead && (known === undefined || isBalanceMap(operations.result(i).balances))) reads.push(i);
-    if (what !== spec.totals!.transfer) continue;
+    const name = operations.name(i);
+    if (isReadOfAll(spec, name) && operations.ending[i] === ENDED_OK) {
+      const { balances } = operations.result(i);
+      if (known === undefined || isBalanceMap(balances)) all.push(readOf(operations, i, balances));
+    }
+    if (name !== spec.totals!.transfer) continue;
     bank.count('transfers');
+    if (known !== undefined) continue;
+    const { from, to } = operations.args(i);
     accounts.add(String(from)).add(String(to));
   }
-  const all = reads.map((i) => readOf(operations, i)).sort((a, b) => a.row - b.row);
+  all.sort((a, b) => a.row - b.row);
   const first = all.find(({ balances }) => balances.every(([, balance]) => balance !== null));
   const stated = known === undefined ? config.totalAmount : sum([...known.initial.values()]);
   const isKnown = typeof stated === 'number';
   const total = isKnown ? stated : (first?.total ?? 0);
-  if (known !== undefined) accounts.clear();
   for (const [account] of known?.initial ?? first?.balances ?? []) accounts.add(account);
   for (const read of all) {
     checkAccounts(bank, read, accounts, known?.mayOverdraw ?? (() => config.negativeBalances === true));
@@ -51,8 +54,12 @@ export function checkReadTotals(bank: MoneyContext, known?: KnownBank): void {
 /** A successful read of all accounts. */
 type Read = ReturnType<typeof readOf>;
 
-function readOf(operations: ReturnType<typeof clientOperationsOf>, i: number) {
-  const balances = Object.entries((operations.result(i).balances ?? {}) as Record<string, number | null>);
+function readOf(
+  operations: ReturnType<typeof clientOperationsOf>,
+  i: number,
+  returned = operations.result(i).balances,
+) {
+  const balances = Object.entries((returned ?? {}) as Record<string, number | null>);
   const total = sum(balances.map(([, balance]) => balance ?? 0));
   return { invoke: operations.invoke[i], row: operations.end[i], client: operations.client(i), balances, total };
 }

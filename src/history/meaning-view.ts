@@ -2,8 +2,7 @@ import { getOrCreate } from '../support/collections.js';
 import type { SystemSpec } from './header.js';
 import type { History, Kind } from './history.js';
 import { parseExactJson, unwrapLargeIntegers } from './json/exact-json.js';
-import { createFieldScanner } from './json/field-scanner.js';
-import { createNameInterner } from './json/interner.js';
+import { createTextFieldReader } from './json/text-field.js';
 import {
   inOwnWords,
   meaningOf,
@@ -168,12 +167,8 @@ function assignSubjects(history: History): MeaningIndex['subjectAt'] {
 /** Returns a function that reads the operation's name from an invocation. It parses no body, because there are many. */
 function createNameReader(history: History): (row: number) => string {
   if (history.isParsed) return (row) => ownNameAt(history, row);
-  const fields = createFieldScanner(history, ['do']);
-  const names = createNameInterner();
-  return (row) => {
-    const offset = fields.scan(row) ? fields.offsets[0]! : -1;
-    return names.list[offset < 0 ? -1 : names.at(fields.bytes(), offset)] ?? ownNameAt(history, row);
-  };
+  const read = createTextFieldReader(history, 'do');
+  return (row) => read(row) ?? ownNameAt(history, row);
 }
 
 function translateColumns(history: History, subjectAt: MeaningIndex['subjectAt']): MeaningIndex['columns'] {

@@ -1,5 +1,4 @@
 import { posix } from 'node:path';
-import { BUNDLE_ENTRIES } from '../build/entry-points.js';
 
 /** The core imports no feature, and a feature imports only those of earlier rows. */
 export const FEATURE_ORDER: readonly (readonly string[])[] = [
@@ -94,7 +93,7 @@ function whyForbidden(path: string, target: string): string | undefined {
     if (!listEarlierFeatures(own).includes(imported)) return `${own} does not come after ${imported} in FEATURE_ORDER`;
   }
   if (imported === undefined && isWithin(target, 'src/features'))
-    return BUNDLE_ENTRIES.includes(path) ? undefined : 'only entry points import the list of features';
+    return path === 'src/api/exports.ts' ? undefined : 'only the bundle loads the list of features';
   if (importsLaterServicePart(path, target)) return 'it comes later in SERVICE_ORDER';
   const [layer] = Object.keys(LAYERS)
     .filter((folder) => isWithin(path, folder))

@@ -2,7 +2,7 @@ import type { Header } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { ownFieldAt, ownNameAt } from '../../../src/history/meaning.js';
 import { traitsOf } from '../../../src/history/traits.js';
-import { getOrCreate } from '../../../src/support/collections.js';
+import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
 import { askedMembersOf } from '../asked-members.js';
 import { rowsOfKind } from '../event-index.js';
 import { finalReadsOf } from '../final-reads.js';
@@ -315,6 +315,8 @@ function createDoubtResolver(history: History): (operation: number) => Outcome {
  * the reply to a later attempt may repeat the first result.
  */
 function mergeAttempts(calls: BankCall[]): BankCall[] {
+  const ids = new Set<string>();
+  if (calls.every((call) => call.is === 'read' || addIfAbsent(ids, call.tx))) return calls;
   const attempts = new Map<string, TransferCall[]>();
   for (const call of calls) if (call.is !== 'read') getOrCreate(attempts, call.tx, () => []).push(call);
   return calls.flatMap((call): BankCall[] => {

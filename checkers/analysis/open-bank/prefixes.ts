@@ -1,7 +1,7 @@
 import type { History } from '../../../src/history/history.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 import { accountSumsOf, acknowledgedBalance } from './account-sums.js';
-import { type BankCall, limitsOf, openBankOf, type TransferCall } from './calls.js';
+import { type BalanceLimit, type BankCall, limitsOf, openBankOf, type TransferCall } from './calls.js';
 import { changeBy } from './legs.js';
 import { findMovements } from './subsets.js';
 
@@ -45,7 +45,7 @@ export function createPrefixSearch(history: History) {
   /** Returns the last cut whose transfer was invoked at or before an event. */
   const cutAt = (event: number) => firstAbove(invokes, event);
 
-  function matchCut(call: BankCall, cut: number, floor: PrefixFloor) {
+  function matchCut(call: BankCall, limits: readonly BalanceLimit[], cut: number, floor: PrefixFloor) {
     const last = transfers[cut - 1];
     const time = last?.invoke ?? -1;
     const open = [...overlapping[cut], ...doubts.slice(0, firstAbove(doubtInvokes, time))];
@@ -54,8 +54,8 @@ export function createPrefixSearch(history: History) {
     const balanceOf = (account: string) =>
       included.reduce((sum, transfer) => sum + changeBy(transfer, account), acknowledgedBalance(sums, account, time));
     const optional = open.filter((transfer) => !isIncluded(transfer));
-    if (call.is === 'read') return findMovements(limitsOf(call), balanceOf, optional, allowance);
-    const matches = limitsOf(call).map((limit) => findMovements([limit], balanceOf, optional, allowance));
+    if (call.is === 'read') return findMovements(limits, balanceOf, optional, allowance);
+    const matches = limits.map((limit) => findMovements([limit], balanceOf, optional, allowance));
     return matches.find(Array.isArray) ?? (matches.includes('undecided') ? 'undecided' : 'none');
   }
 
@@ -63,10 +63,11 @@ export function createPrefixSearch(history: History) {
   function find(call: BankCall, floor: PrefixFloor, start = floor.cut): PrefixMatch {
     const last = cutAt(call.end);
     const first = Math.min(Math.max(start, floor.cut), last + 1);
+    const limits = limitsOf(call);
     let possible: number | undefined;
     for (let tried = 0; tried <= last - floor.cut; tried++) {
       const cut = first + tried <= last ? first + tried : last - tried;
-      const match = matchCut(call, cut, floor);
+      const match = matchCut(call, limits, cut, floor);
       if (match === 'none') continue;
       possible ??= cut;
       if (match !== 'undecided') return { is: 'found', cut: possible };

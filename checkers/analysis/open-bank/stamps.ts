@@ -1,5 +1,4 @@
 import type { History } from '../../../src/history/history.js';
-import { createFieldScanner, matchesAscii } from '../../../src/history/json/field-scanner.js';
 import { clientOperationsOf } from '../operations.js';
 
 /**
@@ -35,10 +34,8 @@ export function formatStamps({ stamps, fields }: { stamps: Stamps; fields: { pos
 export function journalEntriesOf(history: History): ReadonlyMap<string, Record<string, unknown>> {
   const operations = clientOperationsOf(history);
   const entries = new Map<string, Record<string, unknown>>();
-  const request = createFieldScanner(history, ['do']);
   for (let operation = 0; operation < operations.count; operation++) {
-    const hasName = request.scan(operations.invoke[operation]) && request.offsets[0] >= 0;
-    if (!hasName || !matchesAscii(request.bytes(), request.offsets[0], '"journal"')) continue;
+    if (operations.name(operation) !== 'journal') continue;
     const { transfers } = operations.result(operation);
     for (const entry of Array.isArray(transfers) ? transfers : [])
       if (typeof entry?.tx === 'string' && !entries.has(entry.tx)) entries.set(entry.tx, entry);

@@ -11,6 +11,9 @@ export interface TransferPool {
   /** For each account, the indexes of the transfers into it and out of it. */
   credits: readonly (readonly number[])[];
   debits: readonly (readonly number[])[];
+  /** For each account, the sums of those transfers. */
+  totalCredit: readonly number[];
+  totalDebit: readonly number[];
   /** The most accounts that one transfer raises, or that one lowers. */
   width: number;
   /**
@@ -38,7 +41,11 @@ export function createTransferPool(
   const transfers = isSorted ? unsorted : unsorted.toSorted(byCompletion);
   const credits: number[][] = [];
   const debits: number[][] = [];
+  const totalCredit: number[] = [];
+  const totalDebit: number[] = [];
   for (let account = 0; account < accounts; account++) {
+    totalCredit.push(0);
+    totalDebit.push(0);
     credits.push([]);
     debits.push([]);
   }
@@ -47,12 +54,22 @@ export function createTransferPool(
     let raised = 0;
     for (const { account, change } of legs) {
       if (change > 0) raised++;
+      (change > 0 ? totalCredit : totalDebit)[account] += Math.abs(change);
       if (change !== 0) (change > 0 ? credits : debits)[account].push(index);
     }
     width = Math.max(width, raised, legs.length - raised);
   });
   const prices = transfers.map(priceOf);
-  return { transfers, prices, credits, debits, width, hasVariedAmounts: areAmountsVaried(transfers) };
+  return {
+    transfers,
+    prices,
+    credits,
+    debits,
+    totalCredit,
+    totalDebit,
+    width,
+    hasVariedAmounts: areAmountsVaried(transfers),
+  };
 }
 
 const UNDECIDED = 0;
@@ -78,7 +95,7 @@ interface Choice {
  * small to close the gap. Each set respects real time: with a transfer, it has all that completed before that one began.
  */
 export function* enumerateTransferSets(
-  { transfers, prices, credits, debits, width, hasVariedAmounts }: TransferPool,
+  { transfers, prices, credits, debits, totalCredit, totalDebit, width, hasVariedAmounts }: TransferPool,
   balances: BalanceVector,
   { limits, invoke }: Pick<ObservationEntry, 'limits' | 'invoke'>,
   [minPrice, maxPrice]: readonly [number, number],
@@ -90,11 +107,9 @@ export function* enumerateTransferSets(
   const decisions: number[] = [];
   /** For each account: the net effect of the included transfers, and the sums of the undecided ones. */
   const change = balances.map(() => 0);
-  const undecidedCredit = [...change];
-  const undecidedDebit = [...change];
+  const undecidedCredit = totalCredit.slice();
+  const undecidedDebit = totalDebit.slice();
   const undecidedCount = credits.map(({ length }, account) => length + debits[account].length);
-  for (const { legs } of transfers)
-    for (const leg of legs) (leg.change > 0 ? undecidedCredit : undecidedDebit)[leg.account] += Math.abs(leg.change);
   const stack: Choice[] = [];
   let price = 0;
   let hasDearerSets = false;
