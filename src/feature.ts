@@ -1,6 +1,6 @@
 import type { Checker } from '../checkers/core/checker.js';
 import { CHECKERS } from '../checkers/registry.js';
-import { type Performer, PERFORMERS } from './app/run/performer.js';
+import { PERFORMERS, type Performer } from './app/run/performer.js';
 import type { RunExplainer } from './app/run/run-report.js';
 import { SCENARIO_BUILDERS, type ScenarioBuilder } from './app/run/scenario-builder.js';
 import { MODEL_ADAPTERS, type ModelAdapter } from './app/user-model.js';
@@ -8,12 +8,13 @@ import { SYSTEMS } from './banks/registry.js';
 import { COMMAND_EXTENSIONS, type CommandExtension } from './cli/command-extension.js';
 import { COMMANDS, type CommandRow } from './cli/command-table.js';
 import { NODE_EXAMPLES, type NodeExamples } from './cli/starters/node-examples.js';
+import { SUITES, type Suite } from './conform/suite.js';
 import { LOG_FORMATS, type LogFormat } from './history/logs/read-log.js';
 import { EXPLAINERS } from './report/explainer.js';
 import { SECTION_DRIVERS, type SectionDriver } from './run/drivers/section-driver.js';
 import type { Fault } from './run/faults/fault.js';
 import { FAULTS } from './run/faults/registry.js';
-import { type Launcher, LAUNCHERS } from './run/launcher.js';
+import { LAUNCHERS, type Launcher } from './run/launcher.js';
 import { HARNESS_SERVICES, type HarnessService } from './run/relay/services.js';
 import { TESTBEDS, type Testbed } from './run/testbed.js';
 import { SECTIONS, type Section } from './scenario/section.js';
@@ -36,6 +37,7 @@ export interface Feature {
   scenarioBuilders?: readonly ScenarioBuilder[];
   checkers?: readonly Checker[];
   faults?: readonly Fault[];
+  suites?: readonly Suite[];
   explainers?: readonly RunExplainer[];
   testbeds?: readonly Testbed[];
   launchers?: readonly Launcher[];
@@ -58,6 +60,7 @@ const CATALOG: { [Table in TableName]: Readonly<Record<string, NonNullable<Featu
   scenarioBuilders: SCENARIO_BUILDERS,
   checkers: CHECKERS,
   faults: FAULTS,
+  suites: SUITES,
   explainers: EXPLAINERS,
   testbeds: TESTBEDS,
   launchers: LAUNCHERS,

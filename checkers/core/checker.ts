@@ -3,7 +3,7 @@ import { UserError } from '../../src/support/user-error.js';
 import type { MissedHazard } from './exercise/hazards.js';
 import type { Obligation } from './obligations/obligation.js';
 import type { RecordedOperation } from './rules/operations.js';
-import type { Coverage, CoverageFacts, UncheckedRule, Violation } from './verdict.js';
+import type { Coverage, CoverageFacts, UncheckedRule, Verdict, Violation } from './verdict.js';
 
 /** Checks one property of a history. `check` must be deterministic and must not modify its arguments. */
 export interface Checker {
@@ -44,7 +44,12 @@ export interface Checker {
    * Present if the checker has its own kind of run, which has no workload. Its obligations replace those of a workload in every
    * such history, whichever checks are selected.
    */
-  ownRuns?: { includes(history: History): boolean; listObligations(history: History): Obligation[] };
+  ownRuns?: {
+    includes(history: History): boolean;
+    listObligations(history: History): Obligation[];
+    /** Returns a clause if such a run has tested nothing at all. */
+    whyEmpty(check: Verdict, obligations: readonly Obligation[]): string | undefined;
+  };
   /** Present for a user's rules. The harness repeats its final reads until this returns true, or patience ends. */
   acceptsFinalReads?(round: readonly RecordedOperation[], operations: readonly RecordedOperation[]): boolean;
   /** Present for a user's rules. Returns the completion rows of the final reads whose results an `eventually` rule examines. */

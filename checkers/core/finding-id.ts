@@ -40,3 +40,6 @@ export function listFindingIds(checks: readonly Verdict[]): string[] {
   const ids = checks.flatMap(({ checker, violations }) => violations.map((one) => findingIdOf(checker, one)));
   return [...new Set(ids)].sort();
 }
+
+/** Whether a finding is a crash of a node. */
+export const isDeath = (id: string): boolean => ruleOfFinding(id) === 'protocol/died';

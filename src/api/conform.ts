@@ -3,15 +3,13 @@ import { formatConformanceResults } from '../conform/conclusion.js';
 import type { ConformanceRun } from '../conform/report/conformance-run.js';
 import type { ConformanceSummary } from '../conform/report/summary.js';
 import { testConformance } from '../conform/test-conformance.js';
-import { type ExploreResult, toExploreResult } from '../features/search/api.js';
-import { summarizeSearch } from '../features/search/search-result.js';
-import { formatShrunkFile } from '../features/search/session/shrink-report.js';
 import { deriveReportOutcome } from '../report/outcome.js';
 import { reportTitle } from '../report/report.js';
 import type { TextLayout } from '../report/terminal/layout.js';
 import { ensureSystemName, ensureTimersAdvance, performCall } from './call.js';
 import type { ConformOptions } from './option-types.js';
 import type { SearchSummary } from './search-summary.js';
+import { summarizeOutcome } from './search-summary.js';
 
 /** The result of `conform`. */
 export interface ConformResult extends SearchSummary {
@@ -19,8 +17,6 @@ export interface ConformResult extends SearchSummary {
   summary: ConformanceSummary;
   /** The runs that ended, easiest scenario first. */
   runs: ConformRun[];
-  /** The short generated search that follows the scenarios in the simulator, if it ran. */
-  search?: ExploreResult;
 }
 
 /** One seed of one reference scenario. */
@@ -73,22 +69,14 @@ export async function conform(system: string, options: ConformOptions = {}): Pro
       // A custom checker is an object of this process.
       const jobs = request.checkers.some((checker) => typeof checker !== 'string') ? 1 : request.jobs;
       const outcome = await testConformance(system, { ...request, jobs }, context);
-      const { runs, summary, search, conclusion, shrunk, code } = outcome;
+      const { runs, summary, conclusion, followUp, code } = outcome;
       const formatResults = (layout: TextLayout) =>
-        [
-          `${formatConformanceResults(outcome, layout)}\n${conclusion}\n`,
-          ...shrunk.map((file) => formatShrunkFile(file, request.flags, context.program, layout)),
-        ].join('\n');
+        [`${formatConformanceResults(outcome, layout)}\n${conclusion}\n`, ...followUp.format(layout)].join('\n');
       return {
-        ...summarizeSearch(
-          code,
-          shrunk,
-          formatResults,
-          search && 'report' in search ? search.report.exploration : undefined,
-        ),
+        ...summarizeOutcome(code, formatResults),
         summary,
         runs: runs.map(toConformRun),
-        ...(search && 'report' in search && { search: toExploreResult(search.report, search.code) }),
+        ...followUp.toResultFields(),
       };
     },
   );

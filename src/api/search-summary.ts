@@ -1,3 +1,6 @@
+import { EXIT, outcomeOfExitCode } from '../app/exit-code.js';
+import { PLAIN_LAYOUT, type TextLayout } from '../report/terminal/layout.js';
+
 /** What `explore` and `conform` return in common. */
 export interface SearchSummary {
   /**
@@ -34,4 +37,16 @@ export interface ShrunkFailure {
   summary: string;
   /** Whether `shrinkTimeout` ended the search for a smaller one. */
   timedOut: boolean;
+}
+
+/** @internal Returns the summary of a search that has shrunk nothing. */
+export function summarizeOutcome(code: number, formatReport: (layout: TextLayout) => string): SearchSummary {
+  return {
+    notes: [],
+    asExpected: code === EXIT.asExpected,
+    outcome: outcomeOfExitCode(code),
+    shrunk: [],
+    notShrunk: [],
+    explain: (options) => formatReport({ ...PLAIN_LAYOUT, isVerbose: options?.verbose }),
+  };
 }

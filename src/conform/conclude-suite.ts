@@ -8,13 +8,10 @@
  */
 
 import { listOpenInSuite } from '../../checkers/core/obligations/many-runs.js';
-import { decide, type Obligation, obligate, sortObligations } from '../../checkers/core/obligations/obligation.js';
+import type { Obligation } from '../../checkers/core/obligations/obligation.js';
 import { EXIT, exitCodeOf, worstExitCode } from '../app/exit-code.js';
 import { asPathArgument } from '../app/options/command-line.js';
 import { formatOptions, type RunRequest } from '../app/options/run-request.js';
-import type { System } from '../banks/system/system.js';
-import type { ShrunkFile } from '../features/search/shrink/scenario-file.js';
-import { completedSearchOf } from '../features/search/suite/generated-search.js';
 import { escapeTerminal } from '../report/escape.js';
 import type { Report } from '../report/report.js';
 import {
@@ -24,7 +21,7 @@ import {
   type SuiteEvidence,
   updateBaseline,
 } from './baseline/apply-baseline.js';
-import { chooseRunToFix, formatSearchConclusion } from './conclusion.js';
+import { chooseRunToFix } from './conclusion.js';
 import type { ConformanceResults } from './conform-hooks.js';
 import type { PlannedSuite } from './plan-suite.js';
 import { isInconclusive } from './report/conformance-run.js';
@@ -33,10 +30,12 @@ import { reportOnStop, reportOnSuite } from './suite-report.js';
 
 /** A suite whose runs have ended, with the request that led to it. */
 export interface TestedSuite extends FinishedSuite {
-  nameOrPath: string;
-  system: System;
   request: RunRequest;
   suite: PlannedSuite;
+  /** What a whole suite must show, and this one has not, although no run has a more specific problem. */
+  lacking: Obligation[];
+  /** Whether a finding has a scenario file already. */
+  hasKeptFile: boolean;
 }
 
 export interface SuiteVerdict {
@@ -51,19 +50,15 @@ export interface SuiteVerdict {
   toFix: Report | string | undefined;
 }
 
-const STEPS_KNOWN = obligate('search', 'the steps of every operation are known', 'operations');
-
 /** Writes the baseline file if that is requested. `program` begins the commands that reports suggest. */
-export function concludeSuite(tested: TestedSuite, program: Report['program']): SuiteVerdict {
-  const { suite, guard } = tested;
+export function concludeSuite(tested: TestedSuite, nameOrPath: string, program: Report['program']): SuiteVerdict {
+  const { guard } = tested;
   const { runs, summary, interrupted } = tested.results;
-  const command = { program, again: formatConformArguments(tested) };
-  const whyStepsUnknown = escapeTerminal(suite.plan.derived?.whyUnknown ?? '');
-  const stepsUnknown = whyStepsUnknown !== '' && doUnknownStepsCount(tested) ? [STEPS_KNOWN.open(whyStepsUnknown)] : [];
-  const ofSuite = [...stepsUnknown, ...listUndecidedChecks(tested)];
+  const command = { program, again: formatConformArguments(nameOrPath, tested.request) };
+  const ofSuite = [...tested.lacking, ...listUndecidedChecks(tested)];
   const evidence = {
     runs,
-    search: completedSearchOf(tested.results.search),
+    search: tested.results.search,
     obligations: [...tested.obligations, ...ofSuite],
   };
 
@@ -72,7 +67,7 @@ export function concludeSuite(tested: TestedSuite, program: Report['program']): 
   const search = baseline?.isSearchExcused ? undefined : evidence.search;
   const searchFailure = search?.failures.find((report) => !isExcused?.(report));
   const lacking = ofSuite.find((one) => obligations.includes(one));
-  const searchOutcome = searchFailure ? undefined : search?.report.outcome;
+  const searchOutcome = searchFailure ? undefined : search?.passes;
   let suiteReport = reportOnSuite({ system: summary.system, obligations, search: searchOutcome, interrupted }, command);
 
   const code = worstExitCode([
@@ -88,8 +83,7 @@ export function concludeSuite(tested: TestedSuite, program: Report['program']): 
     suiteReport ??= reportOnStop(summary.system, guard.explain() ?? baselineNotes.trim(), command);
 
   const searchAdvice =
-    formatSearchConclusion(search) ??
-    (lacking && !interrupted ? `Fix next: no scenario failed, but ${lacking.why}` : undefined);
+    search?.advice ?? (lacking && !interrupted ? `Fix next: no scenario failed, but ${lacking.why}` : undefined);
   const searchFix = searchAdvice === undefined || interrupted ? undefined : (searchFailure ?? searchAdvice);
   return {
     code,
@@ -100,12 +94,7 @@ export function concludeSuite(tested: TestedSuite, program: Report['program']): 
   };
 }
 
-/** Returns the final exit code. Shrinking comes after the verdict is printed, and the user may interrupt that too. */
-export function concludeAfterShrinking({ code, results }: SuiteVerdict, shrunk: readonly ShrunkFile[]): number {
-  return results.interrupted || shrunk.some((file) => 'interrupted' in file) ? EXIT.interrupted : code;
-}
-
-function formatConformArguments({ nameOrPath, request: { flags } }: TestedSuite): string[] {
+function formatConformArguments(nameOrPath: string, { flags }: RunRequest): string[] {
   return [
     'conform',
     asPathArgument(nameOrPath),
@@ -118,25 +107,9 @@ function formatConformArguments({ nameOrPath, request: { flags } }: TestedSuite)
 function listUndecidedChecks(tested: TestedSuite): Obligation[] {
   const { runs, summary, search, interrupted } = tested.results;
   if (isSelection(summary) || interrupted || exitCodeOfRuns(tested) !== EXIT.asExpected) return [];
-  const ofSearch = completedSearchOf(search)?.report.outcome.obligations ?? [];
+  const ofSearch = search?.obligations ?? [];
   const open = listOpenInSuite([...runs.flatMap(({ report }) => report.obligations ?? []), ...ofSearch]);
   return open.map((one) => ({ ...one, why: escapeTerminal(one.why!) }));
-}
-
-/** Unknown steps are reported only if the user has asked for the whole suite, and no run shows a more specific problem. */
-function doUnknownStepsCount(tested: TestedSuite): boolean {
-  const { suite } = tested;
-  const { runs, summary } = tested.results;
-  if (isSelection(summary)) return false;
-  const worstRunCode = exitCodeOfRuns(tested);
-  if (worstRunCode === EXIT.asExpected) return true;
-  // A diagnostic suite has one scenario, which should show why no trials could be derived. If it runs without a problem, it is
-  // undecided only because it has no safety check, and that advice would mislead.
-  return (
-    suite.plan.derived?.isDiagnostic === true &&
-    worstRunCode === EXIT.undecided &&
-    runs.every(({ report }) => decide(sortObligations(report.obligations ?? [])).reason?.kind === 'safety')
-  );
 }
 
 /** Returns the exit code of the scenarios alone, without the failures that a baseline lists or is about to list. */

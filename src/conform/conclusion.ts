@@ -1,9 +1,6 @@
 /** The last lines that `conform` prints: the results, and the one thing to fix next. */
 
 import { isLikelyRootCause, violationsInReportOrder } from '../../checkers/core/violation-order.js';
-import { EXIT } from '../app/exit-code.js';
-import { formatExploreReport } from '../features/search/session/explore-report.js';
-import type { CompletedSearch, ConformanceSearch } from '../features/search/suite/generated-search.js';
 import type { ExcuseTest } from '../report/ci/junit.js';
 import { escapeTerminal, quoteShellWord } from '../report/escape.js';
 import { formatDetailLines } from '../report/explainer.js';
@@ -13,10 +10,11 @@ import { formatUnmetExpectation, rerunCommandOf, scenarioNameOf } from '../repor
 import { findOwnerOfRule, type RequirementResult } from '../report/requirements.js';
 import { formatFailureScreen } from '../report/terminal/failure-screen.js';
 import type { TextLayout } from '../report/terminal/layout.js';
-import { PLAIN_LAYOUT, wrapText } from '../report/terminal/layout.js';
+import { PLAIN_LAYOUT } from '../report/terminal/layout.js';
 import { firstViolationPerRule } from '../report/violations.js';
 import { splitMessageLines } from '../support/plain-text.js';
 import { pluralize } from '../support/pluralize.js';
+import type { ConformanceResults } from './conform-hooks.js';
 import { type ConformanceRun, isInconclusive } from './report/conformance-run.js';
 import { hasFailed, quoteRequirement } from './report/render-requirements.js';
 import { formatSummaryText } from './report/render-summary.js';
@@ -25,34 +23,11 @@ import { formatConformanceTable } from './report/table.js';
 
 /** Formats the table of failures, if there are any, what was and was not tested, and the generated search. */
 export function formatConformanceResults(
-  {
-    runs,
-    summary,
-    search,
-  }: { runs: readonly ConformanceRun[]; summary: ConformanceSummary; search?: ConformanceSearch | undefined },
+  { runs, summary, additions, formatAppendix }: ConformanceResults,
   layout: TextLayout,
 ): string {
-  // A suite that only compares needs no table, because the summary lists its findings and says why scenarios are undecided.
-  const hasOtherFailure = runs.some(({ report }) =>
-    report.checks.some(({ checker, verdict }) => verdict === 'fail' && checker !== 'compare'),
-  );
-  const table = summary.comparison?.isWholeSuite && !hasOtherFailure ? '' : formatConformanceTable(runs, layout);
-  return `${table === '' ? '' : `${table}\n`}${formatSummaryText(summary, layout)}${formatSearch(search, layout)}`;
-}
-
-function formatSearch(search: ConformanceSearch | undefined, layout: TextLayout): string {
-  if (search === undefined) return '';
-  if ('report' in search) return `\nGenerated search:\n${formatExploreReport(search.report, layout)}`;
-  return `\n${wrapText('', 2, `No generated search ran: ${search.problem}`, layout, 0).join('\n')}\n`;
-}
-
-/** Returns the conclusion if the generated search did not pass. It runs only if no scenario has a new failure. */
-export function formatSearchConclusion(search: CompletedSearch | undefined): string | undefined {
-  if (search === undefined || search.code === EXIT.asExpected) return undefined;
-  if (search.code === EXIT.interrupted) return 'Interrupted during the generated search.';
-  const { kind, because } = search.report.outcome;
-  const result = kind === 'undecided' ? 'is undecided' : 'failed';
-  return escapeTerminal(`Fix next: no scenario failed, but the generated search ${result} (${because}).`);
+  const table = additions?.replacesTable ? '' : formatConformanceTable(runs, layout);
+  return `${table === '' ? '' : `${table}\n`}${formatSummaryText(summary, layout, additions)}${formatAppendix?.(layout) ?? ''}`;
 }
 
 /** Returns true if the run by itself makes `conform` fail. A run that is merely undecided or a known failure does not. */

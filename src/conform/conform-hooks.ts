@@ -1,27 +1,23 @@
 import type { RunExecutor } from '../app/run/execute-runs.js';
 import type { PlannedRun } from '../app/run/plan-runs.js';
-import type { ShrinkObserver } from '../features/search/session/shrink-failures.js';
-import type { ConformanceSearch } from '../features/search/suite/generated-search.js';
-import type { ShownOperation } from '../features/services/conform/operation-table.js';
 import type { History } from '../history/history.js';
 import type { ExcuseTest, SkippedSuite } from '../report/ci/junit.js';
 import type { Report } from '../report/report.js';
 import type { TextLayout } from '../report/terminal/layout.js';
 import type { ConformanceRun } from './report/conformance-run.js';
-import type { ConformanceSummary } from './report/summary.js';
+import type { ConformanceSummary, SummaryAdditions } from './report/summary.js';
 import type { MachineCheck } from './simulation-guard.js';
+import type { SuiteSearch } from './suite-search.js';
 
-export interface ConformHooks extends ShrinkObserver {
-  /** The layout of the conclusion. */
+export interface ConformHooks {
+  /** Receives the text that a suite shows while it works, such as a table of operations. */
+  print?(text: string): void;
+  /** The layout of that text, and of the conclusion. */
   layout?: TextLayout;
   /** Moves the runs to other machines. Each selected scenario runs on `seeds` consecutive seeds. */
   distribute?:
     | ((selected: readonly PlannedRun[], seeds: number) => { execute: RunExecutor; checkMachine: MachineCheck })
     | undefined;
-  /** Receives what each operation of a service has answered and written. */
-  onOperation?: ((row: ShownOperation) => void) | undefined;
-  /** Called before the first scenario runs. */
-  onPlanned?(): void;
   /** Receives each run as soon as its verdict is known. `errorText` explains an error that prevented a result. */
   onVerdict?(run: ConformanceRun, errorText: string | undefined): void;
   /** Receives the runs in the planned order. */
@@ -46,7 +42,11 @@ export interface ConformanceResults {
   unselected: SkippedSuite[];
   interrupted: boolean;
   /** The generated search that followed the scenarios, if one was due. */
-  search?: ConformanceSearch | undefined;
+  search?: SuiteSearch | undefined;
+  /** What a feature adds to the text of the summary. */
+  additions?: SummaryAdditions | undefined;
+  /** Returns the text that follows the summary, such as the report of the search. */
+  formatAppendix?(layout: TextLayout): string;
   /** What keeps the suite from passing, if no run shows it. */
   suiteReport?: Report | undefined;
   /** Present if a baseline was read or written. */

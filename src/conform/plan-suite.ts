@@ -1,4 +1,4 @@
-/** Decides which scenarios `conform` runs: those written in files, and those derived from the operations of a system file. */
+/** Decides which scenarios `conform` runs: those written in files, and those that a feature derives from a system file. */
 
 import { availableParallelism } from 'node:os';
 import type { AppContext } from '../app/context.js';
@@ -9,11 +9,6 @@ import { hasDerivedSuite } from '../app/scenario-files.js';
 import { UsageError } from '../app/usage-error.js';
 import { SYSTEMS } from '../banks/registry.js';
 import type { System } from '../banks/system/system.js';
-import { type DerivationOptions, saveDerivedSuite } from '../features/services/conform/derived-scenarios.js';
-import { trialsOf } from '../features/services/definition/trials.js';
-import { nameTrialSubject } from '../features/services/model/trials.js';
-import { countRealTimeJobs } from '../features/services/perform/sessions/shared-run.js';
-import type { DerivedSuite } from '../features/services/suite/suite.js';
 import { usesStdio } from '../hosts/node-api/transport.js';
 import { scenarioNameOf } from '../report/report.js';
 import type { Scenario } from '../scenario/scenario.js';
@@ -23,15 +18,10 @@ import { planRequirements } from './plan-requirements.js';
 import type { ConformancePlan, SkipReason } from './report/summary.js';
 import { openConformanceScenarios, selectScenarios, testsDetails } from './select-scenarios.js';
 
-/** The plan that reports describe, with all that is known about the derived scenarios. */
-interface SuitePlan extends ConformancePlan {
-  derived?: DerivedSuite & { seeds: number };
-}
-
 export interface PlannedSuite {
-  plan: SuitePlan;
-  /** The scenarios that will run, in order. `seeds` is the number of runs of one that is derived or tests details. */
-  selected: (PlannedRun & { isDerived: boolean; seeds: number | undefined })[];
+  plan: ConformancePlan;
+  /** The scenarios that will run, in order. */
+  selected: SelectedScenario[];
   /** The titles of the scenarios that `--only` leaves out, or whose operations were not traced. */
   unselected: { name: string; reason: SkipReason }[];
   /** The known failures that this test excuses. */
@@ -39,8 +29,31 @@ export interface PlannedSuite {
   /** In place of that, with `--update-baseline`: what the file has so far. */
   outdatedBaseline: Baseline | undefined;
   defaultJobs: number;
-  /** How long each trace for the derived scenarios took. */
-  traceSeconds: number[];
+  /** False if nothing could check a generated scenario. */
+  hasRules: boolean;
+}
+
+export interface SelectedScenario extends PlannedRun {
+  isDerived: boolean;
+  /** The number of its runs, if it is derived or tests details. */
+  seeds: number | undefined;
+}
+
+/** What a suite is planned from, unless scenarios are derived too. */
+export interface SuiteFiles {
+  written: Scenario[];
+  baseline: Baseline | undefined;
+}
+
+/** The scenarios that follow the written ones. */
+export interface Derivation {
+  scenarios: readonly Scenario[];
+  /** Those that were not derived, because the user did not ask for them or the time was over. */
+  unobserved: readonly { name: string; title: string; reason: SkipReason }[];
+  /** The titles of those that are left out because their operations share no data. */
+  unsharedTitles: readonly string[] | undefined;
+  /** Whether the suite may lack scenarios that the user has named, as after an interrupt. */
+  isPartial: boolean;
 }
 
 /** A simulated run is cheap enough to try several schedules of each scenario by default. */
@@ -51,15 +64,9 @@ export function conformanceScopeOf({ sim, seeds }: RunRequest): Pick<Conformance
   return sim === true ? { host: 'sim', seeds: seeds ?? DEFAULT_SIMULATED_SEEDS } : { host: 'nats', seeds: seeds ?? 1 };
 }
 
-/** Chooses the scenarios of `conform`. A job on workers has the same number of seeds for each. Throws UsageError or ScenarioError. */
-export async function planSuite(
-  system: System,
-  request: RunRequest,
-  context: AppContext,
-  { isOnWorkers, ...derivation }: DerivationOptions & { isOnWorkers: boolean },
-): Promise<PlannedSuite> {
-  const { host, seeds: usualSeeds } = conformanceScopeOf(request);
-  checkSimulatorOptions(system, request, host);
+/** Validates the request, and reads the scenario files and the baseline. Throws UsageError or ScenarioError. */
+export function readSuiteFiles(system: System, request: RunRequest): SuiteFiles {
+  checkSimulatorOptions(system, request, conformanceScopeOf(request).host);
   const baseline = readBaseline(request, system.inheritsScenariosOf ?? system.name);
   const written = openConformanceScenarios(system);
   if (request.config !== undefined && written.length > 0)
@@ -67,27 +74,29 @@ export async function planSuite(
       (nameOf) =>
         `${nameOf('--config')} applies only to derived scenarios, but ${system.name} has scenario files. Set "config" in a system file instead.`,
     );
-  // These need the whole suite before any scenario runs.
-  const needsWholePlan =
-    written.length > 0 ||
-    isOnWorkers ||
-    (request.seeds ?? 1) > 1 ||
-    [request.baseline, request.first, request.only?.[0]].some((one) => one !== undefined);
-  const options = needsWholePlan ? { ...derivation, runFirstRaces: undefined } : derivation;
-  const suite = hasDerivedSuite(system) ? await saveDerivedSuite(system, request, context, options) : undefined;
-  const derived = suite?.scenarios.map(({ scenario }) => scenario) ?? [];
+  return { written, baseline };
+}
+
+/** Chooses the scenarios of `conform`. A job on workers has the same number of seeds for each. Throws UsageError. */
+export function planSuite(
+  system: System,
+  request: RunRequest,
+  context: AppContext,
+  { written, baseline, isOnWorkers, derivation }: SuiteFiles & { isOnWorkers: boolean; derivation?: Derivation },
+): PlannedSuite {
+  const { host, seeds: usualSeeds } = conformanceScopeOf(request);
+  const { scenarios: derived = [], unobserved = [] } = derivation ?? {};
   const seeds = written.length > 0 ? usualSeeds : (request.seeds ?? 1);
   // Derived scenarios and those for details vary the inputs, so further schedules add little to them.
   const fewSeeds = isOnWorkers ? seeds : (request.seeds ?? 1);
-  // After an interrupt or a failed trace, the suite may lack the scenarios that the user has named.
-  const choice = derivation.signal.aborted || suite?.isDiagnostic ? { ...request, only: undefined } : request;
+  const choice = derivation?.isPartial ? { ...request, only: undefined } : request;
   const { selected, scenarios, unselected } = selectScenarios(
     system.name,
     written,
     choice,
     context.env,
     derived,
-    suite?.unsharedTitles,
+    derivation?.unsharedTitles,
   );
   if (selected.length * seeds > MAX_PLANNED_RUNS)
     throw new UsageError(
@@ -95,25 +104,22 @@ export async function planSuite(
     );
   const userNodes = findUserNodes(system, request);
   const spec = written.length > 0 ? system.spec : selectClaims(derived[0]);
-  const { unobserved = [] } = suite ?? {};
-  const whyUnobserved: SkipReason = suite?.isOutOfTime ? 'for' : 'only';
-  const listed = [...scenarios, ...unobserved.map(({ name }) => ({ name, skipped: whyUnobserved }))];
-  const plan: SuitePlan = { system: system.name, spec, userNodes, host, seeds, scenarios: listed };
+  const listed = [...scenarios, ...unobserved.map(({ name, reason }) => ({ name, skipped: reason }))];
+  const plan: ConformancePlan = { system: system.name, spec, userNodes, host, seeds, scenarios: listed };
   const runs = planRuns(selected, request, context, { isRemote: isOnWorkers });
   const transport = runs[0].scenario.nodes.some(({ run }) => usesStdio(run)) ? 'stdio' : 'nats';
   plan.requirements = planRequirements(system, written).filter((one) => (one.transport ?? transport) === transport);
-  plan.comparison = planComparison(system, [...written, ...derived], unobserved);
-  if (suite !== undefined) plan.derived = { ...suite, seeds: fewSeeds };
+  if (derivation) plan.derived = { scenarios: derived.map(({ file }) => scenarioNameOf(file)), seeds: fewSeeds };
   const details = written.filter(testsDetails);
   if (details.length > 0 && fewSeeds < seeds) plan.oneSeed = details.map(({ file }) => scenarioNameOf(file));
   return {
     plan,
-    traceSeconds: suite?.traceSeconds ?? [],
     unselected: [
       ...unselected.map((name) => ({ name, reason: 'only' as const })),
-      ...unobserved.map(({ title }) => ({ name: title, reason: whyUnobserved })),
+      ...unobserved.map(({ title, reason }) => ({ name: title, reason })),
     ],
-    defaultJobs: countDefaultJobs(host, selected, suite, request),
+    defaultJobs: host === 'sim' ? withAllCores(availableParallelism) : 1,
+    hasRules: true,
     baseline: request.updateBaseline ? undefined : baseline,
     outdatedBaseline: request.updateBaseline ? baseline : undefined,
     selected: runs.map((run, i) => ({
@@ -147,41 +153,6 @@ function findUserNodes(system: System, request: RunRequest): ConformancePlan['us
   const builtIn = SYSTEMS[system.inheritsScenariosOf ?? system.name];
   const isReference = system.node === undefined && builtIn !== undefined && system.program === builtIn.program;
   return request.node === undefined && isReference ? 'none' : 'all';
-}
-
-function countDefaultJobs(
-  host: ConformancePlan['host'],
-  selected: readonly Scenario[],
-  suite: DerivedSuite | undefined,
-  { checkers }: RunRequest,
-): number {
-  if (host === 'sim') return withAllCores(availableParallelism);
-  // A checker that is an object, and not a file name, cannot move to a worker process.
-  const canOverlap = suite?.isTraced && checkers.every((checker) => typeof checker === 'string');
-  return canOverlap ? Math.min(...selected.map(countRealTimeJobs)) : 1;
-}
-
-/** Lists the operations that each scenario with trials compares. Returns undefined if no scenario has trials. */
-function planComparison(
-  { spec }: System,
-  all: readonly Scenario[],
-  unobserved: NonNullable<DerivedSuite['unobserved']>,
-): ConformancePlan['comparison'] {
-  const scenarios = all.flatMap((scenario) => {
-    const { file } = scenario;
-    const trials = trialsOf(scenario);
-    if (trials === undefined) return [];
-    const tested = [...trials.races, ...trials.breaks.map((step) => [step])];
-    const subjects = tested.map((steps) => nameTrialSubject(steps.map(({ operation }) => operation)));
-    return { name: scenarioNameOf(file), subjects };
-  });
-  if (scenarios.length === 0) return undefined;
-  const others = unobserved.map(({ name, subject }) => ({ name, subjects: [subject] }));
-  return {
-    settings: spec.compare || {},
-    scenarios: [...scenarios, ...others],
-    isWholeSuite: scenarios.length === all.length,
-  };
 }
 
 /** Leaves out the checks and guarantees of other configurations, such as a bank's other levels. */

@@ -4,33 +4,23 @@
  * A scenario runs once for each seed, and is numbered from 1. A finished run passes three stages. The simulation guard may repeat
  * it, to test that the simulation is deterministic. The seed merger holds it back while its verdict depends on other runs, as when
  * only another seed can show that a transfer ever succeeds. The collector then calls the hooks, and keeps it for the summary.
- * The runs of first-races.ts have ended already, and only pass these stages.
  */
 
-import { dirname } from 'node:path';
 import { findFlood } from '../../checkers/analysis/operations.js';
-import { type Obligation, obligate } from '../../checkers/core/obligations/obligation.js';
+import type { Obligation } from '../../checkers/core/obligations/obligation.js';
 import type { AppContext } from '../app/context.js';
 import { EXIT } from '../app/exit-code.js';
 import type { RunRequest } from '../app/options/run-request.js';
-import { executeRuns, type FinishedRun } from '../app/run/execute-runs.js';
+import { executeRuns, type FinishedRun, type RunExecutor, type RunObserver } from '../app/run/execute-runs.js';
 import { describeInterruptedRun } from '../app/run/interrupted-run.js';
 import { type PlannedRun, planSeeds } from '../app/run/plan-runs.js';
-import { findComparisonFinding } from '../features/services/compare/findings/explain-finding.js';
-import { type FirstRaces, repeatFirstRequests, type SuiteContext } from '../features/services/conform/first-races.js';
-import { createSharedExecutor } from '../features/services/conform/shared-executor.js';
-import { trialsOf } from '../features/services/definition/trials.js';
-import { matchesIgnored } from '../features/services/model/trials.js';
-import { canShareMembers } from '../features/services/perform/sessions/session-pool.js';
-import { hasKnownCause, isFaultSymptom, type Symptom, toSymptom } from '../features/services/report/causes.js';
-import type { DerivedScenario } from '../features/services/suite/suite.js';
 import type { History } from '../history/history.js';
 import type { Report } from '../report/report.js';
 import { authorOf } from '../run/scenario-author.js';
 import { findUnsupportedFeature } from '../run/unsupported-features.js';
 import { isPeer } from '../scenario/scenario.js';
+import { isDrivenBySection } from '../scenario/section.js';
 import { compareWithBaseline } from './baseline/apply-baseline.js';
-import { listKnownFindings } from './baseline/gaps.js';
 import { failsConformance } from './conclusion.js';
 import type { ConformanceResults, ConformHooks } from './conform-hooks.js';
 import type { PlannedSuite } from './plan-suite.js';
@@ -41,15 +31,44 @@ import { createSeedMerger, type RunGroup } from './seed-merger.js';
 import { testsDetails } from './select-scenarios.js';
 import { type CountedRun, setAsideShoulds } from './should-expectations.js';
 import { createSimulationGuard, type SimulationGuard } from './simulation-guard.js';
-import { createTimeEstimate, estimateScenarioSeconds } from './time-estimate.js';
+import { createTimeEstimate } from './time-estimate.js';
+import { dirname } from 'node:path';
 
-export interface SuiteRunOptions extends SuiteContext {
+export interface SuiteRunOptions {
   request: RunRequest;
-  firstRaces: FirstRaces;
+  /** Its work is interrupted by `signal`. */
+  context: AppContext;
+  signal: AbortSignal;
+  hooks: ConformHooks;
+  /** The value of `performance.now()` after which no further scenario starts. */
+  deadline: number;
+}
+
+/** How the runs of a suite are ordered, and what they share. */
+export interface Schedule {
+  /** Whether a run may be reported before earlier ones. */
+  isUnordered: boolean;
+  /** The expected cost of each selected scenario, in any unit. */
+  costs: readonly number[];
+  /** Executes the runs as `executeRuns` does. */
+  execute(execution: SuiteExecution): Promise<{ isCutShort: boolean }>;
+  /** Called after the last run. `isSound` is false if the suite was interrupted, or could not run. Returns what the suite has not met. */
+  finish(isSound: boolean, guard: SimulationGuard): Promise<Obligation[]>;
+}
+
+export interface SuiteExecution {
+  planned: readonly SuiteRun[];
+  jobs: number | RunExecutor;
+  request: RunRequest;
+  context: AppContext;
+  observer: RunObserver;
+  guard: SimulationGuard;
 }
 
 export interface FinishedSuite {
   results: ConformanceResults;
+  /** The runs that only gave a warning, which `results.runs` leaves out. */
+  warnings: ConformanceRun[];
   /** The exit code of each run. */
   codes: number[];
   guard: SimulationGuard;
@@ -60,12 +79,15 @@ export interface FinishedSuite {
 }
 
 /** One seed of a scenario. `number` identifies the scenario. */
-type SuiteRun = PlannedRun & Pick<ConformanceRun, 'number' | 'seeds'> & Pick<DerivedScenario, 'contested'>;
+export type SuiteRun = PlannedRun & Pick<ConformanceRun, 'number' | 'seeds'>;
 
-const SIMULATION_REPEATS = obligate('completion', 'a simulation repeats exactly', '--sim');
-
-export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): Promise<FinishedSuite> {
-  const { request, context, hooks, sessions, signal, deadline, firstRaces } = options;
+export async function runSuite(
+  suite: PlannedSuite,
+  options: SuiteRunOptions,
+  schedule: Schedule,
+): Promise<FinishedSuite> {
+  const { request, context, hooks, signal, deadline } = options;
+  const { isUnordered, costs } = schedule;
   const { plan, selected, baseline } = suite;
   // A check that the user adds must run somewhere.
   const hasGeneralScenario = !selected.every(({ scenario }) => testsDetails(scenario));
@@ -74,68 +96,33 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
       ...one,
       number: i + 1,
       seeds: run.seeds,
-      contested: plan.derived?.scenarios.find(({ scenario }) => scenario.file === run.scenario.file)?.contested,
       keepsOwnChecks: hasGeneralScenario && testsDetails(run.scenario),
     })),
   );
-  // Confirming a finding takes long, and should not hold back the verdicts of other jobs. But the seeds of one scenario are
-  // printed on one line, so runs may finish out of order only if each scenario has one seed.
-  const isUnordered = planned.length === selected.length && selected.every(({ scenario }) => canShareMembers(scenario));
   const groups = groupScenarios(selected, isUnordered);
   const groupOf = ({ index }: FinishedRun) => groups[planned[index].number - 1];
   const toRun = (finished: CountedRun) => toConformanceRun(finished, planned[finished.index]);
   const withoutShoulds = (finished: FinishedRun) => setAsideShoulds(finished, plan.requirements);
   const remote = hooks.distribute?.(selected, plan.seeds);
   const guard = createSimulationGuard(planned, remote?.checkMachine);
-  const onVerdict: ConformHooks['onVerdict'] = (run, errorText) => {
-    if (!firstRaces.wasReported(selected[run.number - 1].scenario)) hooks.onVerdict?.(run, errorText);
-  };
-  const collector = createRunCollector(suite, toRun, isUnordered, context, { ...hooks, onVerdict });
+  const collector = createRunCollector(suite, toRun, isUnordered, context, hooks);
   const seedMerger = createSeedMerger(groupOf, collector.add);
-  const costs = estimateScenarioSeconds(suite);
   const estimate = createTimeEstimate(
     planned.map(({ number }) => costs[number - 1]),
     context,
   );
-  const confirmedFindings: Symptom[] = [];
-  const obligations: Obligation[] = [];
   let cannotStart = false;
   let hasFailedFast = false;
   let hasFlooded = false;
-  let hasTestedDeterminism = false;
 
-  async function testDeterminism(): Promise<void> {
-    if (hasTestedDeterminism) return;
-    hasTestedDeterminism = true;
-    const repeated = await repeatFirstRequests(options);
-    const difference = repeated && guard.reviewRepetition(repeated.scenario, repeated.histories);
-    if (difference !== undefined) obligations.push(SIMULATION_REPEATS.open(difference));
-  }
-
-  const jobs = remote?.execute ?? request.jobs ?? suite.defaultJobs;
-  const sharesMembers = selected.some(({ scenario }) => canShareMembers(scenario));
-  // The test of determinism must start the members again, so it waits until the user has seen the first verdict.
-  const execution = { sessions, context: estimate.context, afterLocalRun: testDeterminism };
-  const executor = sharesMembers ? createSharedExecutor(jobs, execution) : jobs;
-  const { isCutShort } = await executeRuns(planned, executor, request, estimate.context, {
+  const observer: RunObserver = {
     isUnordered,
-    findEarlier: (index) => firstRaces.find(planned[index].scenario),
     // A flood has no verdict to confirm, and each repetition would take seconds.
     review: (finished) => (hasEndedInFlood(finished) ? finished : guard.review(finished)),
-    repetitionOf: (index) => ({
-      ...guard.repetitionOf(index),
-      confirmedFindings,
-      knownFindings: baseline && listKnownFindings(baseline, planned[index].scenario.file),
-    }),
-    isPostponed: (index) => isUnordered && confirmedFindings.some((one) => mayShowAgain(one, planned[index])),
-    isOver: () => performance.now() >= deadline || obligations.length > 0,
+    repetitionOf: guard.repetitionOf,
+    isOver: () => performance.now() >= deadline,
     shouldStop(finished) {
       estimate.countRun(finished.index);
-      const finding = findComparisonFinding(finished.report.checks);
-      // A finding that has joined a confirmed cause narrows the data that further ones must share.
-      const isConfirmed = finished.report.findingFile !== undefined;
-      if (finding && (isConfirmed || hasKnownCause(toSymptom(finding), confirmedFindings)))
-        confirmedFindings.push(toSymptom(finding));
       const wasNeverOnWorker = remote !== undefined && finished.worker === undefined;
       // All derived scenarios start in the same way, so if one cannot, the others would each waste up to a minute.
       cannotStart ||= groupOf(finished).id === 'derived' && !wasNeverOnWorker && hasNotStarted(finished.report);
@@ -148,10 +135,11 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
       return cannotStart || finished.stop !== undefined || hasFailedFast || hasFlooded;
     },
     onRun: (finished) => seedMerger.add(withoutShoulds(finished)),
-  });
+  };
+  const jobs = remote?.execute ?? request.jobs ?? suite.defaultJobs;
+  const { isCutShort } = await schedule.execute({ planned, jobs, request, context: estimate.context, observer, guard });
   seedMerger.flush();
-  await sessions.close();
-  if (!signal.aborted && !isCutShort && !cannotStart) await testDeterminism();
+  const obligations = await schedule.finish(!signal.aborted && !isCutShort && !cannotStart, guard);
 
   /** Returns the reason to give for any scenario that did not run. */
   function findStopReason(): SkipReason {
@@ -167,12 +155,7 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
   const { runs, warnings, codes, unsupported } = collector.finish();
   const summarized = summarizeRuns(suite, [...runs, ...warnings], unsupported, findStopReason());
   const results = { runs, plannedRuns: planned.length, ...summarized };
-  return { results, codes, guard, obligations, hasFlooded };
-}
-
-/** Returns whether both requests of a race write data in which another race has a finding. It then probably has the same cause. */
-function mayShowAgain(finding: Symptom, { contested = [] }: SuiteRun): boolean {
-  return !isFaultSymptom(finding) && finding.paths.some((path) => contested.some((name) => matchesIgnored(name, path)));
+  return { results, warnings, codes, guard, obligations, hasFlooded };
 }
 
 /** Returns the group of each scenario. The derived scenarios form one group, and any other forms its own. */
@@ -257,7 +240,8 @@ function createRunCollector(
     const { seed, history: path } = run.report;
     if (run.interrupted && path !== undefined) context.onNotice(describeInterruptedRun(seed, dirname(path)));
     // Unfinished trials prove nothing, and their finding is unconfirmed, so their scenario counts as not run.
-    if (run.interrupted && trialsOf(selected[run.number - 1].scenario)) return hooks.onVerdict?.(run, undefined);
+    if (run.interrupted && isDrivenBySection(selected[run.number - 1].scenario))
+      return hooks.onVerdict?.(run, undefined);
     runs.push(run);
     if (isUnordered) unreported.set(run, history);
     else hooks.onRun?.(run, history);

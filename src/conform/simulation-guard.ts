@@ -6,6 +6,8 @@
 
 import { readFileSync } from 'node:fs';
 import { listFindingIds } from '../../checkers/core/finding-id.js';
+import { weighRun } from '../../checkers/core/obligations/many-runs.js';
+import { isBlocking, sortObligations } from '../../checkers/core/obligations/obligation.js';
 import { EXIT, exitCodeOf } from '../app/exit-code.js';
 import { buildUnreadableReport } from '../app/reports/unreadable-report.js';
 import { describeEarlyStop, formatDivergence } from '../app/run/early-stop-text.js';
@@ -13,14 +15,13 @@ import type { FinishedRun } from '../app/run/execute-runs.js';
 import { withReportedSimulator } from '../app/run/launcher-fallback.js';
 import type { RunSharing } from '../app/run/performer.js';
 import type { PlannedRun } from '../app/run/plan-runs.js';
-import { countEarlierOccurrences, createSeedTally, mergeTally } from '../features/search/explore/tally.js';
-import { tallyReport } from '../features/search/session/tally-report.js';
 import { escapeTerminal } from '../report/escape.js';
-import { rerunCommandOf } from '../report/report.js';
+import { type Report, rerunCommandOf } from '../report/report.js';
 import { isInSample, repeatIfDue, repeatThoroughly } from '../run/determinism.js';
 import { type Divergence, firstDivergence } from '../run/divergence.js';
 import type { EarlyStop } from '../run/early-stop.js';
 import { traceDivergence } from '../run/launcher.js';
+import { EXPECTED_VERDICT } from '../run/scenario-obligations.js';
 import { hasUserPrograms } from '../run/user-programs.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { splitMessageLines } from '../support/plain-text.js';
@@ -54,8 +55,8 @@ export function createSimulationGuard(
   let machineAdvice: string | undefined;
   /** Set if the first requests of shared members did not repeat. That test belongs to no run of the suite. */
   let unrepeated: { scenario: Scenario; divergence: Divergence } | undefined;
-  /** How often earlier runs have violated each rule. */
-  const earlier = createSeedTally();
+  /** How often earlier runs have had each problem. */
+  const earlier = new Map<string, number>();
   /** The IDs of the findings that have already repeated. */
   const confirmed = new Set<string>();
 
@@ -64,9 +65,9 @@ export function createSimulationGuard(
     const { hostChoice } = planned[index]!;
     const scenario = withReportedSimulator(planned[index]!.scenario, report);
     if (hostChoice.kind !== 'sim' || !hasUserPrograms(scenario) || report.history === undefined) return run;
-    const tally = tallyReport(report);
-    const occurrences = countEarlierOccurrences(tally, earlier);
-    mergeTally(earlier, tally);
+    const problems = listProblems(report);
+    const occurrences = Math.min(...problems.map((problem) => earlier.get(problem) ?? 0));
+    for (const problem of problems) earlier.set(problem, (earlier.get(problem) ?? 0) + 1);
     if (run.isConfirmed) {
       for (const id of listFindingIds(report.checks)) confirmed.add(id);
       return run;
@@ -133,4 +134,14 @@ export function createSimulationGuard(
       return [`Fix next: ${details[0]}`, ...details.slice(1), rerunCommandOf(report)].join('\n');
     },
   };
+}
+
+/** Returns what keeps a run from passing, in words that are equal for the same problem in another run. */
+function listProblems(report: Report): string[] {
+  const { checks, unmet, broken, because } = report;
+  const obligations = (report.obligations ?? []).filter(({ what }) => what !== EXPECTED_VERDICT);
+  const isUndecided = broken === undefined && weighRun({ ...report, obligations }, {}).standing === 'unknown';
+  const reason = sortObligations(obligations).find((one) => isBlocking(one) && one.cause !== 'chance');
+  const ofVerdict = isUndecided ? (reason?.group ?? reason?.why ?? because) : broken;
+  return [...new Set([listFindingIds(checks), unmet.map(({ where }) => where), ofVerdict ?? []].flat())];
 }

@@ -4,10 +4,8 @@
  */
 
 import { decide, type Obligation, obligate } from '../../checkers/core/obligations/obligation.js';
-import type { ExplorationOutcome } from '../features/search/explore/search-obligations.js';
 import type { Report } from '../report/report.js';
 
-const SEARCH_PASSES = obligate('search', 'the generated search passes', '--sim');
 const SUITE_ENDS = obligate('completion', 'the suite runs to its end', 'conform');
 const UPDATES_WORK = obligate('search', 'every update has an effect', '--dry-run');
 
@@ -15,8 +13,8 @@ interface SuiteFacts {
   system: string;
   /** What the suite must meet beyond its runs. */
   obligations: readonly Obligation[];
-  /** The outcome of the generated search. Undefined if there was none, or if the report of a run already shows its failure. */
-  search: ExplorationOutcome | undefined;
+  /** The requirement that the generated search passes. Undefined if there was none, or if the report of a run already shows its failure. */
+  search: Obligation | undefined;
   interrupted: boolean;
 }
 
@@ -27,7 +25,7 @@ export function reportOnSuite(
 ): Report | undefined {
   const obligations = interrupted
     ? [SUITE_ENDS.open('the suite was interrupted')]
-    : [SUITE_ENDS.met(), ...(search === undefined ? [] : [requireSearch(search)]), ...own];
+    : [SUITE_ENDS.met(), ...(search === undefined ? [] : [search]), ...own];
   const { verdict, reason } = decide(obligations);
   if (reason === undefined) return undefined;
   const because = reason.why!;
@@ -59,11 +57,4 @@ export function reportOnDryRun(
 ): Report | undefined {
   const obligations = [(isBroken ? SUITE_ENDS : UPDATES_WORK).open(why)];
   return reportOnSuite({ system, obligations, search: undefined, interrupted: false }, command);
-}
-
-function requireSearch({ kind, because }: ExplorationOutcome): Obligation {
-  if (kind === 'as expected') return SEARCH_PASSES.met();
-  const why = `the generated search is ${kind} (${because})`;
-  if (kind === 'not as expected') return SEARCH_PASSES.violated(why);
-  return { ...SEARCH_PASSES.open(why), ...(kind === 'broken' && { kind: 'completion' }) };
 }

@@ -13,4 +13,6 @@ export type {
 export type { ClusterOperationDefinition as OperationDefinition } from './clusters/definition/document.js';
 export { type ExploredViolation, type ExploreResult, exploreSeeds as explore } from './search/api.js';
 export type { ServiceDocument as SystemDocument } from './services/definition/document.js';
+// It adds the field `comparison` to ConformanceSummary.
+export type {} from './services/report/comparison.js';
 export { whyNoSimulator } from './simulators/native/availability.js';

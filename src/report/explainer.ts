@@ -28,8 +28,12 @@ export interface Explainer {
   /** `story` has the events that would be shown otherwise. */
   narrate?(violation: Violation, story: Story, run: RunRecord): Narration;
   renderPageParts?(page: PageContent): PageParts;
-  /** Formats the violations whose `details` are of this kind. A report may lack its history, so the header is not asked. */
-  details?: { kind: string; format(violation: Violation, layout: TextLayout): DetailLines };
+  /** Reads the violations whose `details` are of this kind. A report may lack its history, so the header is not asked. */
+  details?: {
+    kind: string;
+    format(violation: Violation, layout: TextLayout): DetailLines;
+    nameData(violation: Violation): FindingData;
+  };
 }
 
 /** What a run has left behind. */
@@ -80,6 +84,13 @@ export interface DetailLines {
   choices: string[];
 }
 
+/** The finding of a violation, once for each piece of data in which it shows, as a baseline lists it. */
+export interface FindingData {
+  all: string[];
+  /** Those that the violation itself shows. */
+  reported: string[];
+}
+
 export const EXPLAINERS: Readonly<Record<string, Explainer>> = {};
 
 export function listExplainers({ header }: History): Explainer[] {
@@ -94,8 +105,15 @@ export function listHistorySections(history: History): ReportSection[] {
   return listExplainers(history).flatMap((one) => one.listSections?.(history) ?? []);
 }
 
-/** Returns undefined unless a feature formats the details of this violation. */
+function findDetailReader(violation: Violation): Explainer['details'] {
+  return Object.values(EXPLAINERS).find(({ details }) => details && details.kind === violation.details?.kind)?.details;
+}
+
+/** Returns undefined unless a feature reads the details of this violation. */
 export function formatDetailLines(violation: Violation, layout: TextLayout): DetailLines | undefined {
-  const owner = Object.values(EXPLAINERS).find(({ details }) => details && details.kind === violation.details?.kind);
-  return owner?.details?.format(violation, layout);
+  return findDetailReader(violation)?.format(violation, layout);
+}
+
+export function nameFindingData(violation: Violation): FindingData | undefined {
+  return findDetailReader(violation)?.nameData(violation);
 }

@@ -1,34 +1,28 @@
 import { dirname, relative } from 'node:path';
+import type { AppContext } from '../../app/context.js';
 import { EXIT, outcomeOfExitCode } from '../../app/exit-code.js';
 import { PROGRAM_OPTIONS } from '../../app/options/option-table.js';
-import { parseRunRequest } from '../../app/options/run-request.js';
+import { parseRunRequest, type RunRequest } from '../../app/options/run-request.js';
 import { writeOutputFile } from '../../app/reports/output-paths.js';
-import { UsageError } from '../../app/usage-error.js';
 import { formatConformanceResults } from '../../conform/conclusion.js';
+import type { ConformHooks } from '../../conform/conform-hooks.js';
 import { conformanceScopeOf, DEFAULT_SIMULATED_SEEDS } from '../../conform/plan-suite.js';
 import { renderBadge } from '../../conform/report/badge.js';
 import { renderSummaryHtml, renderSummaryMarkdown } from '../../conform/report/render-summary.js';
+import { MAX_CONFORMANCE_SEARCH_SEEDS } from '../../conform/suite-search.js';
 import { testConformance } from '../../conform/test-conformance.js';
-import { createShrinkPrinter } from '../../features/search/commands/shrink-printer.js';
-import { explorationToJson } from '../../features/search/session/explore-report.js';
-import { shrunkFileToJson } from '../../features/search/session/shrink-report.js';
-import { MAX_CONFORMANCE_SEARCH_SEEDS } from '../../features/search/suite/generated-search.js';
-import { createOperationTable, printDryRun } from '../../features/services/conform/dry-run-report.js';
-import { distributeConformance } from '../../features/workers/executors/run-on-workers.js';
-import { addWorkersFlags, parseWorkersFlags, type WorkersFlags } from '../../features/workers/queue-flags.js';
 import type { Report } from '../../report/report.js';
-import { tuneForLongSuite } from '../../support/v8-flags.js';
 import type { AddCommand } from '../command.js';
+import { setExtensibleAction } from '../command-extension.js';
 import { type CliConsole, contextOf } from '../console.js';
 import { addOptions, addRequirementFlags, declareOption } from '../flags/option-flags.js';
 import { createRunLinePrinter } from '../output/conformance-lines.js';
 import { addReportFlags, HTML_OPTION, openReports, type ReportFlags } from '../output/report-files.js';
 
-interface ConformFlags extends WorkersFlags, ReportFlags {
+export interface ConformFlags extends ReportFlags {
   sim?: boolean;
   jobs?: string;
   badge?: string;
-  dryRun?: boolean;
 }
 
 /** `touchstone conform`. */
@@ -84,15 +78,12 @@ export const addConformCommand: AddCommand = (program, console, finish) => {
     'baseline',
     'updateBaseline',
   ])
-    .option(
-      '--dry-run',
-      "start a service once, show each operation's reply and writes and what is ignored, and give no verdict",
-    )
     .option(...HTML_OPTION)
     .option('--badge <file>', 'write an SVG badge with the number of scenarios that passed');
-  addReportFlags(addRequirementFlags(addWorkersFlags(command)))
-    .addHelpText('after', HELP)
-    .action(async (system: string, flags: ConformFlags) => finish(await printConformance(system, flags, console)));
+  setExtensibleAction(command, console, finish, ([system], flags: ConformFlags) =>
+    printConformance(system, flags, console),
+  );
+  addReportFlags(addRequirementFlags(command)).addHelpText('after', HELP);
 };
 
 const HELP = `
@@ -134,41 +125,23 @@ Exit codes: 0 everything passed or all failures are in the baseline, 1 a scenari
 With --dry-run, the exit code is 0 if every update had an effect, and 3 if not.
 `;
 
-async function printConformance(system: string, flags: ConformFlags, console: CliConsole): Promise<number> {
-  const workers = parseWorkersFlags(flags, console);
-  if (workers !== undefined && flags.sim !== true)
-    throw new UsageError('--workers requires --sim, because workers only simulate.');
-  if (workers !== undefined && flags.jobs !== undefined)
-    throw new UsageError('--jobs cannot be combined with --workers. Pass it to each "touchstone worker" instead.');
+/** Performs `conform`, and returns the exit code. `distribute` moves its runs to other machines. */
+export async function printConformance(
+  system: string,
+  flags: ConformFlags,
+  console: CliConsole,
+  distribute?: (request: RunRequest, context: AppContext) => ConformHooks['distribute'],
+): Promise<number> {
   const request = await parseRunRequest(flags);
-  if (flags.dryRun === true) {
-    const verdictFlags = {
-      '--workers': workers,
-      '--badge': flags.badge,
-      '--baseline': request.baseline,
-      '--update-baseline': request.updateBaseline,
-    };
-    const [flag] = Object.entries(verdictFlags).find(([, value]) => value !== undefined) ?? [];
-    if (flag !== undefined) throw new UsageError(`${flag} cannot be combined with --dry-run, which runs no scenario.`);
-    return printDryRun(system, request, flags, console);
-  }
   const context = contextOf(console);
   const reports = openReports(flags, console);
   const { print, layout } = reports;
   const lines = createRunLinePrinter(conformanceScopeOf(request), print);
-  const operations = createOperationTable(print, layout);
   const warnings: Report[] = [];
-  let isTuned = false;
-  const { summary, search, shrunk, nextStep, code } = await testConformance(system, request, context, {
+  const { summary, followUp, code } = await testConformance(system, request, context, {
     layout,
-    distribute: workers && distributeConformance(workers, request, context),
-    onOperation(row) {
-      // Only a service has this table, and much of its suite runs in this process.
-      if (!isTuned) tuneForLongSuite();
-      isTuned = true;
-      operations.add(row);
-    },
-    onPlanned: operations.finish,
+    print,
+    distribute: distribute?.(request, context),
     onUnsupported: lines.addUnsupported,
     onRun: (run, history) => reports.add(run.report, history),
     onVerdict(run, errorText) {
@@ -179,13 +152,18 @@ async function printConformance(system: string, flags: ConformFlags, console: Cl
     onSearchFailure: (report, history) => reports.add(report, history),
     // The files are written before shrinking, which the user may interrupt. Only the JSON document waits for it.
     onSummary(results, next) {
-      const { summary, skipped, unselected, plannedRuns, search, suiteReport, isExcused } = results;
+      const { summary, skipped, unselected, plannedRuns, search, suiteReport, isExcused, additions } = results;
       lines.flush();
       print(`\n${formatConformanceResults(results, layout)}\n`);
       const subject = `${summary.system}, ${summary.scenarios.started} of ${summary.scenarios.total} scenarios`;
       const toHref = (path: string) => encodeURI(relative(dirname(flags.html ?? ''), path));
-      const html = { isOverview: plannedRuns > 1, summary: renderSummaryHtml(summary, toHref), subject, next };
-      const markdown = renderSummaryMarkdown(summary);
+      const html = {
+        isOverview: plannedRuns > 1,
+        summary: renderSummaryHtml(summary, additions, toHref),
+        subject,
+        next,
+      };
+      const markdown = renderSummaryMarkdown(summary, additions);
       reports.write({
         markdown,
         skipped,
@@ -196,23 +174,18 @@ async function printConformance(system: string, flags: ConformFlags, console: Cl
         requirements: summary.requirements,
         warnings,
       });
-      const hasSearchFailed = search !== undefined && 'code' in search && search.code === EXIT.notAsExpected;
+      const hasSearchFailed = search?.code === EXIT.notAsExpected;
       const rest = hasSearchFailed ? 'search failed' : suiteReport && 'undecided';
       if (flags.badge !== undefined) writeOutputFile('--badge', flags.badge, renderBadge(summary, rest));
     },
     onConclusion: (text) => print(`${text}\n`),
-    ...createShrinkPrinter(request, print, console.program, layout),
   });
-  if (nextStep !== '') print(`\n${nextStep}`);
-  const simulated = summary.host === 'sim' && {
-    shrunk: shrunk.map((file) => shrunkFileToJson(file, request.flags, console.program)),
-    ...(search && 'report' in search && { search: explorationToJson(search.report) }),
-  };
+  if (followUp.nextStep !== '') print(`\n${followUp.nextStep}`);
   reports.printJson({
     outcome: outcomeOfExitCode(code),
     asExpected: code === EXIT.asExpected,
     conformance: summary,
-    ...simulated,
+    ...followUp.toJson(),
   });
   return code;
 }

@@ -4,11 +4,9 @@
  */
 
 import { isBlocking, type Obligation } from '../../../checkers/core/obligations/obligation.js';
+import { CHECKERS } from '../../../checkers/registry.js';
 import { EXIT, exitCodeOf, worstExitCode } from '../../app/exit-code.js';
 import { writeOutputFile } from '../../app/reports/output-paths.js';
-import type { CompletedSearch } from '../../features/search/suite/generated-search.js';
-import { hasComparedChange } from '../../features/services/compare/obligations.js';
-import { omitFindingData } from '../../features/services/report/data-findings.js';
 import type { ExcuseTest } from '../../report/ci/junit.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { scenarioNameOf } from '../../report/report.js';
@@ -16,7 +14,8 @@ import { isFailedGiven } from '../../run/scenario-obligations.js';
 import { pluralize } from '../../support/pluralize.js';
 import { type ConformanceRun, isInconclusive } from '../report/conformance-run.js';
 import type { ConformanceSummary } from '../report/summary.js';
-import { type Baseline, formatBaseline, scenarioOfBaselineLine } from './baseline-file.js';
+import type { SuiteSearch } from '../suite-search.js';
+import { type Baseline, formatBaseline, omitFindingData, scenarioOfBaselineLine } from './baseline-file.js';
 import {
   findNewGaps,
   formatGap,
@@ -24,7 +23,6 @@ import {
   GENERATED_SEARCH,
   listGapLines,
   listRunGaps,
-  listSearchGaps,
   toSuiteGap,
   WHOLE_SUITE,
 } from './gaps.js';
@@ -32,7 +30,7 @@ import {
 /** All that a baseline may excuse. */
 export interface SuiteEvidence {
   runs: readonly ConformanceRun[];
-  search?: CompletedSearch | undefined;
+  search?: SuiteSearch | undefined;
   /** What the suite must meet beyond its runs. */
   obligations?: readonly Obligation[];
 }
@@ -59,18 +57,14 @@ function isUnprepared({ report: { verdict, obligations = [] } }: ConformanceRun)
   return verdict === 'unknown' && obligations.some(isFailedGiven);
 }
 
-/** Whether the suite consists of trials that neither failed nor compared anything, as with a dead service. */
-function comparesNothing(runs: readonly ConformanceRun[]): boolean {
-  const isEmpty = ({ report: { verdict, checks, obligations = [] } }: ConformanceRun) =>
-    verdict === 'unknown' && checks.some(({ coverage }) => coverage.comparison) && !hasComparedChange(obligations);
-  return runs.length > 0 && runs.every(isEmpty);
-}
-
-/** A node that dies at its start breaks the run, but that is a violation like any other. */
-function isIncomplete({ report: { exploration } }: CompletedSearch): boolean {
-  const { stop, interrupted, tally } = exploration;
-  const hasStopped = stop !== undefined && stop.reason !== 'failure';
-  return interrupted || hasStopped || Object.values(tally.broken).some(({ diedAtStart }) => !diedAtStart);
+/** Returns a clause if no run has failed or tested anything, as with trials of a dead service. */
+function whyEmpty(runs: readonly ConformanceRun[]): string | undefined {
+  const reasons = runs.map(({ report: { verdict, checks, obligations = [] } }) =>
+    verdict === 'unknown'
+      ? checks.flatMap((check) => CHECKERS[check.checker]?.ownRuns?.whyEmpty(check, obligations) ?? [])[0]
+      : undefined,
+  );
+  return reasons.includes(undefined) ? undefined : reasons[0];
 }
 
 function listObstacles({ runs, search }: SuiteEvidence): Obstacle[] {
@@ -82,10 +76,11 @@ function listObstacles({ runs, search }: SuiteEvidence): Obstacle[] {
   if (codes.length > 0)
     obstacles.push({ why: `${pluralize(codes.length, 'run')} did not complete`, code: worstExitCode(codes) });
   const unprepared = runs.find(isUnprepared);
+  const emptiness = whyEmpty(runs);
   if (unprepared !== undefined)
     obstacles.push({ why: 'a request of "given" failed', code: exitCodeOf(unprepared.report) });
-  else if (comparesNothing(runs)) obstacles.push({ why: 'the trials compared nothing', code: EXIT.undecided });
-  if (search !== undefined && isIncomplete(search)) {
+  else if (emptiness !== undefined) obstacles.push({ why: emptiness, code: EXIT.undecided });
+  if (search?.isIncomplete) {
     const code = search.code === EXIT.notAsExpected ? EXIT.broken : search.code;
     obstacles.push({ why: 'the generated search did not complete', code });
   }
@@ -98,7 +93,7 @@ const isExcusable = (obligation: Obligation) => isBlocking(obligation) && obliga
 function collectGaps({ runs, search, obligations = [] }: SuiteEvidence) {
   const conclusive = runs.filter((run) => !isInconclusive(run) && !isUnprepared(run));
   const byReport = new Map(conclusive.map(({ report }) => [report, listRunGaps(report)]));
-  const ofSearch = search === undefined ? [] : listSearchGaps(search.report);
+  const ofSearch = (search?.problems ?? []).map((problem): Gap => ({ line: formatGap(GENERATED_SEARCH, problem) }));
   const all = [...[...byReport.values()].flat(), ...ofSearch, ...obligations.filter(isExcusable).map(toSuiteGap)];
   return { byReport, ofSearch, all };
 }
@@ -115,7 +110,7 @@ export function compareWithBaseline(baseline: Baseline, evidence: SuiteEvidence)
   const isNew = ({ line }: Gap) => newLines.includes(line);
   const obstacles = listObstacles(evidence);
 
-  const isEmptySuite = comparesNothing(runs);
+  const isEmptySuite = whyEmpty(runs) !== undefined;
   const isExcused: ExcuseTest = (report, finding) => {
     const isOfSearch = search?.failures.includes(report) === true;
     if (report.asExpected || isEmptySuite || !(isOfSearch || byReport.has(report))) return false;
@@ -147,7 +142,7 @@ export function compareWithBaseline(baseline: Baseline, evidence: SuiteEvidence)
     code: worstExitCode([...runCodes, ...searchCodes, ...obstacles.map(({ code }) => code)]),
     notes: notes.map((note) => `${note}\n`).join(''),
     isExcused,
-    isSearchExcused: isSearchKnown && !isIncomplete(search!),
+    isSearchExcused: isSearchKnown && !search!.isIncomplete,
     obligations: obligations.filter((one) => !isExcusable(one) || isNew(toSuiteGap(one))),
   };
 }

@@ -77,3 +77,11 @@ export function readBaseline(
     );
   }
 }
+
+/** A line may name the data in which a finding shows, as in `compare/no-serial-order "pay + pay" in users.total`. */
+const WITH_DATA = /^(.*?\bcompare\/\S+ "(?:[^"\\]|\\.)*") in .*$/;
+
+/** Takes a finding or a line of a baseline. Other texts stay as they are. */
+export function omitFindingData(text: string): string {
+  return text.replace(WITH_DATA, '$1');
+}

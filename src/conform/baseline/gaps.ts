@@ -6,24 +6,22 @@
  * was written for one finding. It excuses that finding if only one fits, and none if several do, because any of them may be the new one.
  */
 
+import { digestFinding } from '../../../checkers/core/finding-digest.js';
 import {
-  findingIdOf,
   formatFindingId,
+  isDeath,
   listFindingIds,
   parseFindingId,
   ruleOfFinding,
 } from '../../../checkers/core/finding-id.js';
 import type { Obligation } from '../../../checkers/core/obligations/obligation.js';
-import { isDeath } from '../../features/search/explore/tally.js';
-import { digestFinding } from '../../features/search/kept/known-findings.js';
-import type { ExploreReport } from '../../features/search/session/explore-report.js';
-import type { ComparisonFinding } from '../../features/services/compare/findings/explain-finding.js';
-import { listDataFindings, nameDataFindings, omitFindingData } from '../../features/services/report/data-findings.js';
+import { nameFindingData } from '../../report/explainer.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
 import type { Report } from '../../report/report.js';
 import { scenarioNameOf } from '../../report/report.js';
 import { followsExit, unmetFindingOf } from '../../report/requirements.js';
 import type { Baseline } from './baseline-file.js';
+import { omitFindingData } from './baseline-file.js';
 
 export interface Gap {
   line: string;
@@ -48,11 +46,9 @@ export function listRunGaps(report: Report, scenario = scenarioNameOf(report.fil
   if (report.asExpected) return [];
   const toGap = (problem: string): Gap => ({ line: formatGap(scenario, problem) });
   const ids = listFindingIds(report.checks);
-  const compared = listDataFindings(report.checks);
-  const reported = report.checks
-    .flatMap(({ violations }) => violations)
-    .filter((one): one is ComparisonFinding => one.details?.kind === 'comparison')
-    .flatMap((one) => nameDataFindings(findingIdOf('compare', one), one.details.paths));
+  const named = report.checks.flatMap(({ violations }) => violations).flatMap((one) => nameFindingData(one) ?? []);
+  const compared = [...new Set(named.flatMap(({ all }) => all))];
+  const reported = named.flatMap((one) => one.reported);
   const gaps = [
     ...ids.filter((id) => !compared.some((one) => omitFindingData(one) === id)).map(toGap),
     ...(report.dataFindings ?? compared).map((one) => ({ ...toGap(one), isOfOtherTrial: !reported.includes(one) })),
@@ -64,18 +60,6 @@ export function listRunGaps(report: Report, scenario = scenarioNameOf(report.fil
       })),
   ];
   return gaps.length > 0 ? gaps : [toGap(deriveReportOutcome(report).kind)];
-}
-
-export function listSearchGaps({ outcome, exploration: { tally } }: ExploreReport): Gap[] {
-  if (outcome.kind === 'as expected') return [];
-  // A violation takes precedence in the outcome, so only the tally shows the undecided runs beside it.
-  const isUndecided = outcome.kind === 'undecided' || tally.unknown > 0;
-  const problems = [
-    ...Object.keys(tally.rules),
-    ...(Object.keys(tally.unmet).length > 0 ? ['missed'] : []),
-    ...(isUndecided ? ['unknown'] : []),
-  ];
-  return problems.map((problem) => ({ line: formatGap(GENERATED_SEARCH, problem) }));
 }
 
 /** Takes an obligation that the suite has left open, although none of its runs has. */

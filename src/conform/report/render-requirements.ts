@@ -1,7 +1,7 @@
-import type { SummarySection } from '../../features/services/report/comparison.js';
 import type { RequirementResult } from '../../report/requirements.js';
 import { groupByKey } from '../../support/collections.js';
 import { pluralize } from '../../support/pluralize.js';
+import type { SummarySection } from './summary.js';
 
 /** More would push the rest of the report off the screen. */
 const MAX_QUOTED = 4;

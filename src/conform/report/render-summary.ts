@@ -1,45 +1,50 @@
-import {
-  countCauses,
-  listComparisonSections,
-  listUncompared,
-  type SummarySection,
-} from '../../features/services/report/comparison.js';
 import { escapeMarkdown } from '../../report/ci/tables.js';
 import { escapeTerminal, escapeXml } from '../../report/escape.js';
 import { type TextLayout, wrapText } from '../../report/terminal/layout.js';
 import { pluralize } from '../../support/pluralize.js';
 import { DERIVED_PREFIX } from './conformance-run.js';
 import { countRequirements, listRequirementSections, listUntestedRequirements } from './render-requirements.js';
-import { type ConformanceSummary, type SkipReason, seedsOfScenario, type UntestedItem } from './summary.js';
+import {
+  type ConformanceSummary,
+  type SkipReason,
+  type SummaryAdditions,
+  type SummarySection,
+  seedsOfScenario,
+  type UntestedItem,
+} from './summary.js';
 
 // All formats print the same sentences, so that none of them can claim more than another.
 
-export function formatSummaryText(summary: ConformanceSummary, layout: TextLayout): string {
-  const lines = listSections(summary, !layout.isVerbose).flatMap(({ heading, items }) => [
-    ...(summary.comparison ? [''] : []),
+export function formatSummaryText(summary: ConformanceSummary, layout: TextLayout, added?: SummaryAdditions): string {
+  const lines = listSections(summary, added, !layout.isVerbose).flatMap(({ heading, items }) => [
+    ...(added ? [''] : []),
     ...wrapText('', 0, `${heading}:`, layout),
     ...items.flatMap(({ text, code, lines = [] }) => [
       ...wrapText('- ', 2, text, layout),
       ...(code ? [code] : lines).map((line) => `  ${escapeTerminal(line)}`),
     ]),
   ]);
-  return `${[...wrapText('', 0, describeScope(summary), layout), ...lines].join('\n')}\n`;
+  return `${[...wrapText('', 0, describeScope(summary, added), layout), ...lines].join('\n')}\n`;
 }
 
-export function renderSummaryMarkdown(summary: ConformanceSummary): string {
-  const lines = listSections(summary).flatMap(({ heading, items }) => [
+export function renderSummaryMarkdown(summary: ConformanceSummary, added?: SummaryAdditions): string {
+  const lines = listSections(summary, added).flatMap(({ heading, items }) => [
     `\n${escapeMarkdown(heading)}:\n`,
     ...items.flatMap(({ text, code, lines = [] }) => [
       `- ${escapeMarkdown(code ? `${text} ${code}` : text)}`,
       ...lines.map((line) => `  - ${escapeMarkdown(line)}`),
     ]),
   ]);
-  return `${[escapeMarkdown(describeScope(summary)), ...lines].join('\n')}\n`;
+  return `${[escapeMarkdown(describeScope(summary, added)), ...lines].join('\n')}\n`;
 }
 
 /** `toHref` turns a path from the current directory into a link of the page. */
-export function renderSummaryHtml(summary: ConformanceSummary, toHref = (path: string) => path): string {
-  const sections = listSections(summary).map(({ heading, items, link }) => {
+export function renderSummaryHtml(
+  summary: ConformanceSummary,
+  added?: SummaryAdditions,
+  toHref = (path: string) => path,
+): string {
+  const sections = listSections(summary, added).map(({ heading, items, link }) => {
     const list = items.map(({ text, code, href, lines }) => {
       const name = code ? `<code>${escapeXml(code)}</code>` : '';
       const linked = href ? `<a href="${escapeXml(toHref(href))}">${name}</a>` : name;
@@ -49,41 +54,36 @@ export function renderSummaryHtml(summary: ConformanceSummary, toHref = (path: s
     const more = link ? `<p><a href="#${link}">All statements of these trials</a></p>` : '';
     return `<h2>${escapeXml(heading)}</h2><ul>${list.join('\n')}</ul>${more}`;
   });
-  return `<p>${escapeXml(describeScope(summary))}</p>${sections.join('')}`;
+  return `<p>${escapeXml(describeScope(summary, added))}</p>${sections.join('')}`;
 }
 
-function listSections(summary: ConformanceSummary, isAbridged = false): SummarySection[] {
+function listSections(
+  summary: ConformanceSummary,
+  added: SummaryAdditions | undefined,
+  isAbridged = false,
+): SummarySection[] {
   return [
     ...listRequirementSections(summary.requirements ?? [], isAbridged),
-    ...(summary.comparison ? listComparisonSections(summary.comparison) : []),
+    ...(added?.sections ?? []),
     ...(summary.exits ? [{ heading: 'Exits', items: summary.exits.map((text) => ({ text })) }] : []),
     ...(summary.elections ? [{ heading: 'Elections', items: summary.elections.map((text) => ({ text })) }] : []),
-    { heading: 'Not tested', items: listUntested(summary, isAbridged).map((text) => ({ text })) },
+    { heading: 'Not tested', items: listUntested(summary, added, isAbridged).map((text) => ({ text })) },
   ];
 }
 
-function describeScope({
-  system,
-  host,
-  scenarios: { total, started, passed, warned },
-  requirements,
-  schedules,
-  derived,
-  comparison,
-}: ConformanceSummary): string {
+function describeScope(
+  { system, host, scenarios: { total, started, passed, warned }, requirements, schedules, derived }: ConformanceSummary,
+  added: SummaryAdditions | undefined,
+): string {
   const tried =
     schedules === 0 ? 'No run completed' : `${pluralize(schedules, 'schedule')} tried, one per completed run`;
   const steps = derived?.steps
     ? ` Tried a fault at ${derived.steps.tried} of ${pluralize(derived.steps.total, 'step')} that the operations cause.`
     : '';
-  const trials = comparison
-    ? ` Compared ${pluralize(comparison.trials, 'trial')} with ${pluralize(comparison.serialRuns, 'serial run')}.`
-    : '';
-  const others = comparison?.isWholeSuite && schedules > 0 ? '' : ` ${tried}.${steps}`;
+  const others = added?.isWholeSuite && schedules > 0 ? '' : ` ${tried}.${steps}`;
   const warnings = warned ? `, and ${warned} gave a warning` : '';
   const tested = requirements ? ` ${countRequirements(requirements)}` : '';
-  const causes = comparison ? countCauses(comparison) : '';
-  return `${causes}Ran ${started} of ${pluralize(total, 'scenario')} of ${system}${host === 'sim' ? ' in simulation' : ''}; ${passed} passed${warnings}.${tested}${others}${trials}`;
+  return `${added?.lead ?? ''}Ran ${started} of ${pluralize(total, 'scenario')} of ${system}${host === 'sim' ? ' in simulation' : ''}; ${passed} passed${warnings}.${tested}${others}${added?.extent ?? ''}`;
 }
 
 const USER_NODES = {
@@ -119,8 +119,8 @@ export function describeUnsupportedFeature(feature: string): string {
   return `The optional feature ${feature}: not supported (init_ok does not list it under "features").`;
 }
 
-function listUntested(summary: ConformanceSummary, isAbridged: boolean): string[] {
-  const { seeds, notRun, incomplete, ineffectiveFaults, schedules, derived, comparison } = summary;
+function listUntested(summary: ConformanceSummary, added: SummaryAdditions | undefined, isAbridged: boolean): string[] {
+  const { seeds, notRun, incomplete, ineffectiveFaults, schedules, derived } = summary;
   const share = (runs: number, planned = seeds) => (runs === planned ? '' : ` (${runs} of ${planned} seeds)`);
   const listScenarios = (entries: readonly { scenario: string; runs: number }[], what: string) => {
     const names = abridgeNames(
@@ -146,7 +146,7 @@ function listUntested(summary: ConformanceSummary, isAbridged: boolean): string[
   return [
     ...scenarios,
     ...listUntestedRequirements(summary.requirements ?? [], isAbridged),
-    ...(comparison ? listUncompared(comparison) : []),
+    ...(added?.untested ?? []),
     ...(derived?.omissions ?? []),
     ...ineffectiveFaults.map(
       ({ scenario, fault, fired, runs }) =>
@@ -154,7 +154,7 @@ function listUntested(summary: ConformanceSummary, isAbridged: boolean): string[
     ),
     ...summary.untestedGuarantees.map((item) => describeUntested(`The guarantee that ${item.name}`, item)),
     ...groupByReason(summary.untestedChecks).map((item) => describeUntested(item.name, item)),
-    ...(summary.host === 'sim' && !comparison?.isWholeSuite
+    ...(summary.host === 'sim' && !added?.isWholeSuite
       ? [derived ? 'Real time and a real network. Run without --sim too.' : NOT_SIMULATED]
       : []),
     `Other schedules: each scenario got ${pluralize(seeds, 'seed')}${fewer}${details}, and a rare race may need more (--seeds).`,

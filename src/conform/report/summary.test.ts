@@ -1,38 +1,21 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { obligate } from '../../../checkers/core/obligations/obligation.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import { sampleReport, sampleVerdict } from '../../../test/support/report/sample-report.js';
+import { PLAN, passingRun } from '../../../test/support/report/sample-suite.js';
 import { SYSTEMS } from '../../banks/registry.js';
 import { renderJunit } from '../../report/ci/junit.js';
 import { PLAIN_LAYOUT } from '../../report/terminal/layout.js';
 import { openScenario } from '../../run/open-scenario.js';
 import { checkInSimulation } from '../../run/simulate-in-memory.js';
 import { renderBadge } from './badge.js';
-import { type ConformanceRun, measureCoverage } from './conformance-run.js';
+import { measureCoverage } from './conformance-run.js';
 import { formatSummaryText, renderSummaryHtml, renderSummaryMarkdown } from './render-summary.js';
-import { type ConformancePlan, summarizeConformance } from './summary.js';
+import { summarizeConformance } from './summary.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'summary-'));
 afterAll(() => rmSync(folder, { recursive: true }));
-
-const PLAN: ConformancePlan = {
-  system: 'mutex-ledger',
-  spec: { checks: [] },
-  userNodes: 'all',
-  host: 'nats',
-  seeds: 1,
-  scenarios: [
-    { name: 'a', number: 1 },
-    { name: 'b', number: 2 },
-  ],
-};
-
-function passingRun(number: number, checks = [sampleVerdict('pass')]): ConformanceRun {
-  const report = { ...sampleReport(), asExpected: true, checks };
-  return { number, report, coverage: { faults: { never: [], idle: [] }, properties: [] } };
-}
 
 test('lists the faults that never fired and the guarantees that no run exercised', () => {
   const file = join(folder, 'late.yaml');
@@ -120,26 +103,6 @@ test('every format lists an optional feature as not supported, and the badge sta
   const complete = { ...summary, notRun: [] };
   expect(renderBadge(summary)).toBe(renderBadge(complete));
   expect(renderJunit([], [{ name: 'b', why: 'not supported' }])).toContain('<skipped message="not supported"/>');
-});
-
-test('the badge is not green if the steps of an operation are unknown', () => {
-  const derived = { scenarios: [], seeds: 1, omissions: [], whyUnknown: 'a run did not finish' };
-  const runs = [passingRun(1), passingRun(2)].map((run) => ({ ...run, report: { ...run.report, file: 'a.yaml' } }));
-  const summary = summarizeConformance({ ...PLAN, derived }, runs, 'fail-fast');
-  expect(renderBadge(summary)).toContain('#6b6f76');
-});
-
-test('gives the reason why a derived scenario is undecided', () => {
-  const idle = passingRun(1);
-  const undecided = passingRun(2);
-  const pending = obligate('final-state', 'the work ends', 'system').open('a redelivery was due', { cause: 'defect' });
-  Object.assign(idle.report, { file: 'a.yaml', verdict: 'pass', obligations: [] });
-  Object.assign(undecided.report, { file: 'b.yaml', verdict: 'unknown', obligations: [pending] });
-  const derived = { scenarios: PLAN.scenarios, seeds: 1, omissions: [] };
-  expect(summarizeConformance({ ...PLAN, derived }, [idle, undecided], 'fail-fast').derived!.omissions).toEqual([
-    'Scenarios whose faults had no effect, or that left nothing to check: 1.',
-    'Scenarios that are undecided (2): a redelivery was due.',
-  ]);
 });
 
 test.each([

@@ -1,18 +1,6 @@
-import {
-  isDefect,
-  isNote,
-  type ObligationKind,
-  sortObligations,
-} from '../../../checkers/core/obligations/obligation.js';
+import { isNote, type ObligationKind } from '../../../checkers/core/obligations/obligation.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
-import { findComparisonFinding } from '../../features/services/compare/findings/explain-finding.js';
-import {
-  type ComparisonPlan,
-  type ComparisonSummary,
-  summarizeComparison,
-} from '../../features/services/report/comparison.js';
 import type { SystemSpec } from '../../history/header.js';
-import { scenarioNameOf } from '../../report/report.js';
 import { assessRequirements, type PlannedRequirement, type RequirementResult } from '../../report/requirements.js';
 import { groupByKey } from '../../support/collections.js';
 import { pluralize } from '../../support/pluralize.js';
@@ -53,18 +41,8 @@ export interface ConformancePlan {
   /** The scenarios that get one seed in place of `seeds`. */
   oneSeed?: string[];
   requirements?: readonly PlannedRequirement[];
-  comparison?: ComparisonPlan | undefined;
-  /** The part of `scenarios` that is derived from a system file. `step` identifies the one of `steps` that a scenario breaks. */
-  derived?: {
-    scenarios: readonly { name: string; step?: string }[];
-    seeds: number;
-    steps?: number;
-    whyUnknown?: string | undefined;
-    isDiagnostic?: boolean;
-    /** `alone` if the comparison is the only safety check. */
-    comparison?: string;
-    omissions: string[];
-  };
+  /** The names of those `scenarios` that are derived from a system file, and the number of runs that each gets. */
+  derived?: { scenarios: readonly string[]; seeds: number };
 }
 
 /** Something that no completed run checked. */
@@ -98,9 +76,7 @@ export interface ConformanceSummary
   exits?: string[];
   /** The first run in which a healthy majority stayed without a leader. Absent if there is none. */
   elections?: string[];
-  /** Present if the suite has trials. */
-  comparison?: ComparisonSummary;
-  /** Present for a system with members. */
+  /** Present if scenarios were derived. The suite that derives them adds it. */
   derived?: {
     /** The names of the scenarios that were derived from its file. */
     scenarios: string[];
@@ -116,7 +92,10 @@ export interface ConformanceSummary
 }
 
 /** Returns the number of runs that were planned for a scenario. */
-export function seedsOfScenario({ seeds, oneSeed, derived }: ConformanceSummary, name: string): number {
+export function seedsOfScenario(
+  { seeds, oneSeed, derived }: Pick<ConformancePlan, 'seeds' | 'oneSeed' | 'derived'>,
+  name: string,
+): number {
   if (oneSeed?.includes(name)) return 1;
   return derived?.scenarios.includes(name) ? derived.seeds : seeds;
 }
@@ -126,11 +105,12 @@ export function seedsOfScenario({ seeds, oneSeed, derived }: ConformanceSummary,
  * feature that it needs and the programs lack.
  */
 export function summarizeConformance(
-  { system, spec, userNodes, host, seeds, oneSeed, scenarios, requirements = [], derived, comparison }: ConformancePlan,
+  plan: ConformancePlan,
   runs: readonly ConformanceRun[],
   stoppedBy: SkipReason,
   unsupported: ReadonlyMap<number, string> = new Map(),
 ): ConformanceSummary {
+  const { system, spec, userNodes, host, seeds, oneSeed, scenarios, requirements = [], derived } = plan;
   const reasonFor = (number: number): SkipReason => (unsupported.has(number) ? 'unsupported-feature' : stoppedBy);
   // A check that no run included would repeat the entry of the guarantee that it checks.
   const isListedAsGuarantee = (check: string) =>
@@ -141,18 +121,13 @@ export function summarizeConformance(
           coverage?.properties.some((one) => one.says === says && one.missing === undefined),
         ),
     );
-  const isDerived = (name: string) => derived?.scenarios.some((one) => one.name === name) === true;
   const results = scenarios.map((scenario) => ({
-    scenario: scenario.name,
-    seeds: isDerived(scenario.name) ? derived!.seeds : oneSeed?.includes(scenario.name) ? 1 : seeds,
+    ...groupRunsOf(scenario, plan, runs),
     reason: 'skipped' in scenario ? scenario.skipped : reasonFor(scenario.number),
-    own: runs.filter(({ number }) => 'number' in scenario && number === scenario.number),
   }));
-  const hasPassed = ({ report, coverage }: ConformanceRun) => report.asExpected && coverage !== undefined;
-  const accepted = results.filter(({ own, seeds }) => own.filter(hasPassed).length === seeds);
-  const passed = accepted.filter(({ own }) => !own.some(hasOnlyWarning)).map(({ scenario }) => scenario);
+  const passed = listPassedScenarios(plan, runs);
   const completed = runs.filter(({ coverage }) => coverage !== undefined);
-  const warned = accepted.length - passed.length;
+  const warned = results.filter(isAccepted).length - passed.length;
   const finished = runs.flatMap(({ report, interrupted, coverage, warning }) =>
     interrupted
       ? []
@@ -186,7 +161,7 @@ export function summarizeConformance(
       .map(({ scenario, own }) => ({ scenario, runs: own.filter((run) => !run.coverage).length }))
       .filter((entry) => entry.runs > 0),
     ineffectiveFaults: results.flatMap(({ scenario, own }) =>
-      isDerived(scenario) ? [] : countIneffectiveFaults(scenario, own),
+      derived?.scenarios.includes(scenario) ? [] : countIneffectiveFaults(scenario, own),
     ),
     untestedGuarantees: (spec.promises ?? []).flatMap(({ says }) => {
       const assessments = completed.flatMap(({ coverage }) => coverage!.properties.filter((one) => one.says === says));
@@ -205,9 +180,25 @@ export function summarizeConformance(
     ),
     ...(exits.length > 0 && { exits }),
     ...(elections.length > 0 && { elections }),
-    ...(comparison && { comparison: summarizeComparison(comparison, runs, passed) }),
-    ...(derived && { derived: summarizeDerived(derived, completed) }),
   };
+}
+
+/** Returns a scenario's name, the number of runs that were planned for it, and those that it has. */
+function groupRunsOf(scenario: ConformanceScenario, plan: ConformancePlan, runs: readonly ConformanceRun[]) {
+  const own = runs.filter(({ number }) => 'number' in scenario && number === scenario.number);
+  return { scenario: scenario.name, seeds: seedsOfScenario(plan, scenario.name), own };
+}
+
+/** Whether a scenario has passed with every seed, except perhaps for a warning. */
+function isAccepted({ own, seeds }: ReturnType<typeof groupRunsOf>): boolean {
+  return own.filter(({ report, coverage }) => report.asExpected && coverage !== undefined).length === seeds;
+}
+
+export function listPassedScenarios(plan: ConformancePlan, runs: readonly ConformanceRun[]): string[] {
+  return plan.scenarios
+    .map((scenario) => groupRunsOf(scenario, plan, runs))
+    .filter((result) => isAccepted(result) && !result.own.some(hasOnlyWarning))
+    .map(({ scenario }) => scenario);
 }
 
 function listNotes(runs: readonly ConformanceRun[], kind: ObligationKind): string[] {
@@ -219,42 +210,6 @@ function listNotes(runs: readonly ConformanceRun[], kind: ObligationKind): strin
     ([{ number, why }, ...others]) =>
       `In scenario ${number}${others.length > 0 ? ` and ${pluralize(others.length, 'other run')}` : ''}, ${why}.`,
   );
-}
-
-function summarizeDerived(
-  { scenarios, seeds, steps, whyUnknown, omissions }: NonNullable<ConformancePlan['derived']>,
-  completed: readonly ConformanceRun[],
-): NonNullable<ConformanceSummary['derived']> {
-  const byName = groupByKey(completed, ({ report }) => scenarioNameOf(report.file!));
-  const ran = scenarios.filter(({ name }) => byName.has(name));
-  const useful = ran.filter(({ name }) => byName.get(name)!.some(hasTestedItsPurpose));
-  const idle = ran.filter((one) => !useful.includes(one)).map(({ name }) => byName.get(name)![0]);
-  const tried = new Set(useful.flatMap(({ step }) => step ?? [])).size;
-  const reasons = Array.from(groupByKey(idle, describeDefect), ([defect, runs]) => {
-    const numbers = runs.map(({ number }) => number).join(', ');
-    return defect === undefined
-      ? `Scenarios whose faults had no effect, or that left nothing to check: ${numbers}.`
-      : `Scenarios that are undecided (${numbers}): ${defect}.`;
-  });
-  return {
-    scenarios: scenarios.map(({ name }) => name),
-    seeds,
-    ...(steps !== undefined && { steps: { total: steps, tried } }),
-    ...(whyUnknown !== undefined && { hasUnknownSteps: true }),
-    omissions: [...omissions, ...reasons],
-  };
-}
-
-function describeDefect({ report: { verdict, obligations = [] } }: ConformanceRun): string | undefined {
-  const defect = verdict === 'unknown' ? sortObligations(obligations).find(isDefect) : undefined;
-  return defect?.group ?? defect?.why;
-}
-
-function hasTestedItsPurpose({ report: { exercise, obligations = [], checks, verdict } }: ConformanceRun): boolean {
-  if (verdict === 'fail' || findComparisonFinding(checks) !== undefined) return true;
-  const { faults = [] } = exercise ?? {};
-  const isChecked = obligations.some(({ kind, state }) => kind === 'safety' && state === 'met');
-  return isChecked && (faults.length === 0 || faults.some(({ touched }) => touched > 0));
 }
 
 function countIneffectiveFaults(scenario: string, runs: readonly ConformanceRun[]) {
@@ -298,4 +253,25 @@ function toUntestedItem(name: string, reasons: readonly Pick<Verdict, 'reason' |
   const uncheckable = reasons.find((one) => !isNotExercised(one));
   const why = (uncheckable ?? reasons[0])?.why ?? 'no completed run included it';
   return { name, status: uncheckable === undefined ? 'not-exercised' : 'not-checkable', why };
+}
+
+/** A part of a summary. `code` is a line to copy, and `lines` are quoted output. `link` is the ID of a part of the page that has more. */
+export interface SummarySection {
+  heading: string;
+  /** `href` is the path that `code` links to, with an anchor. */
+  items: { text: string; code?: string; href?: string; lines?: string[] }[];
+  link?: string;
+}
+
+/** The sentences with which a feature describes its own part of a summary. */
+export interface SummaryAdditions {
+  /** They begin and end the first paragraph, and have the space that joins them to it. */
+  lead: string;
+  extent: string;
+  sections: SummarySection[];
+  untested: string[];
+  /** Whether `extent` and `untested` cover all scenarios, so that nothing need be said about schedules and real time. */
+  isWholeSuite: boolean;
+  /** Whether the sections say all that the table of failures would. */
+  replacesTable: boolean;
 }

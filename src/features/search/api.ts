@@ -28,6 +28,13 @@ import { omittedFaultsOf } from './session/fault-choice.js';
 import { countKnownRuns } from './session/known-failures.js';
 import { measureSearchProgress } from './session/search-progress.js';
 
+declare module '../../api/conform.js' {
+  interface ConformResult {
+    /** The short generated search that follows the scenarios in the simulator, if it ran. */
+    search?: ExploreResult;
+  }
+}
+
 /** The result of `explore`. */
 export interface ExploreResult extends SearchSummary, ExplorationProgress {
   /** The reason for the outcome. */

@@ -6,6 +6,13 @@ import { replayExplainer } from './replay/state-command.js';
 export const searchFeature: Feature = {
   name: 'search',
   performers: [keptPerformer],
+  suites: [
+    {
+      name: 'generated',
+      appliesTo: (_system, { sim }) => sim === true,
+      open: async (test) => (await import('./suite/generated-suite.js')).openGeneratedSuite(test),
+    },
+  ],
   explainers: [replayExplainer],
   sections: [keptSection],
   commands: [

@@ -1,11 +1,12 @@
 import { parseFindingId } from '../../../checkers/core/finding-id.js';
 import type { SearchSummary } from '../../api/search-summary.js';
-import { EXIT, outcomeOfExitCode } from '../../app/exit-code.js';
+import { summarizeOutcome } from '../../api/search-summary.js';
 import { escapeTerminal } from '../../report/escape.js';
-import { PLAIN_LAYOUT, type TextLayout } from '../../report/terminal/layout.js';
+import type { TextLayout } from '../../report/terminal/layout.js';
 import type { Exploration } from './explore/exploration.js';
 import { formatExploreWarnings } from './session/explore-report.js';
 import type { ShrunkFile } from './shrink/scenario-file.js';
+
 /** Summarizes a search from its exit code. */
 export function summarizeSearch(
   code: number,
@@ -13,10 +14,15 @@ export function summarizeSearch(
   formatReport: (layout: TextLayout) => string,
   exploration: Exploration | undefined,
 ): SearchSummary {
+  return { ...summarizeOutcome(code, formatReport), ...summarizeFindings(files, exploration) };
+}
+
+export function summarizeFindings(
+  files: readonly ShrunkFile[],
+  exploration: Exploration | undefined,
+): Pick<SearchSummary, 'notes' | 'shrunk' | 'notShrunk'> {
   return {
     notes: exploration === undefined ? [] : formatExploreWarnings(exploration).map((note) => escapeTerminal(note)),
-    asExpected: code === EXIT.asExpected,
-    outcome: outcomeOfExitCode(code),
     shrunk: files.flatMap((file) => {
       if ('problem' in file) return [];
       const { operations, faults, summary, timedOut } = file.shrunk;
@@ -33,6 +39,5 @@ export function summarizeSearch(
       ];
     }),
     notShrunk: files.filter((file) => 'problem' in file).map((file) => ({ ...file, ...parseFindingId(file.rule) })),
-    explain: (options) => formatReport({ ...PLAIN_LAYOUT, isVerbose: options?.verbose }),
   };
 }

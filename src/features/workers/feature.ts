@@ -1,4 +1,5 @@
 import type { Feature } from '../../feature.js';
+import { conformOnWorkers } from './conform-flags.js';
 import { exploreOnSeveralMachines } from './explore-flags.js';
 
 export const workersFeature: Feature = {
@@ -11,5 +12,5 @@ export const workersFeature: Feature = {
       load: async () => (await import('./command.js')).addWorkerCommand,
     },
   ],
-  commandExtensions: [exploreOnSeveralMachines],
+  commandExtensions: [exploreOnSeveralMachines, conformOnWorkers],
 };

@@ -1,4 +1,4 @@
-import { ruleOfFinding } from '../../../../checkers/core/finding-id.js';
+import { isDeath, ruleOfFinding } from '../../../../checkers/core/finding-id.js';
 import type { PageAdder } from '../../../app/reports/html-file.js';
 import { nodeLogsOfRun } from '../../../app/reports/node-logs.js';
 import { describeHostChoice } from '../../../app/run/host-choice.js';
@@ -9,7 +9,7 @@ import { PLAIN_LAYOUT } from '../../../report/terminal/layout.js';
 import { pluralize } from '../../../support/pluralize.js';
 import type { Exploration } from '../explore/exploration.js';
 import type { ExplorationOutcome } from '../explore/search-obligations.js';
-import { isDeath, listViolatedRules, type SeedFinding } from '../explore/tally.js';
+import { listViolatedRules, type SeedFinding } from '../explore/tally.js';
 import { renderBehaviourChart } from '../session/behaviour-chart.js';
 import {
   type ExploreReport,

@@ -1,6 +1,12 @@
 import { hasMessageBetweenNodes } from '../../../../checkers/core/exercise/fault-touch.js';
 import { scenarioFaultsOf } from '../../../../checkers/core/exercise/faults.js';
-import { findingIdOf, formatFindingId, parseFindingId, ruleOfFinding } from '../../../../checkers/core/finding-id.js';
+import {
+  findingIdOf,
+  formatFindingId,
+  isDeath,
+  parseFindingId,
+  ruleOfFinding,
+} from '../../../../checkers/core/finding-id.js';
 import { quoteMemberError } from '../../../../checkers/core/member-output.js';
 import type { RunVerdict } from '../../../../checkers/core/obligations/conclude.js';
 import { listActionCalls } from '../../../../checkers/core/obligations/faults.js';
@@ -189,8 +195,6 @@ export function tallyRun(run: TalliedRun, { isGenerated = false } = {}): SeedTal
     setFinding(tally.broken, broken, { ...finding(broken), ...(diedAtStart && { diedAtStart }) });
   return tally;
 }
-
-export const isDeath = (id: string): boolean => ruleOfFinding(id) === 'protocol/died';
 
 /** Runs with a known failure are no evidence for or against anything. */
 export function mergedRunsOf({ runs, knownRuns, pass, unknown, obligations, ...tally }: SeedTally): MergedRuns {

@@ -1,8 +1,8 @@
-import { createHash } from 'node:crypto';
-import { parseFindingId, selectsFinding } from '../../../../checkers/core/finding-id.js';
+import { digestFinding } from '../../../../checkers/core/finding-digest.js';
+import { isDeath, parseFindingId, selectsFinding } from '../../../../checkers/core/finding-id.js';
 import { mayFollowFrom } from '../../../../checkers/core/violation-order.js';
 import { haveSameException } from '../../../../checkers/more/protocol/crash-name.js';
-import { createSeedTally, isDeath, type SeedTally } from '../explore/tally.js';
+import { createSeedTally, type SeedTally } from '../explore/tally.js';
 
 /**
  * Whether a finding in the run of a kept file is the one for which the file was kept. Older files name no exception. Only the same
@@ -12,11 +12,6 @@ export function isKeptFinding(kept: string, id: string, hasSameOperations: boole
   if (selectsFinding(kept, id)) return true;
   const [before, now] = [kept, id].map((one) => parseFindingId(one).name ?? '');
   return hasSameOperations && isDeath(kept) && isDeath(id) && haveSameException(before, now);
-}
-
-/** An ID may quote a secret, so workers and the files of shards get only this digest of a known one. */
-export function digestFinding(id: string): string {
-  return createHash('sha256').update(id).digest('hex').slice(0, 8);
 }
 
 function digestEffect(id: string, cause: string): string {

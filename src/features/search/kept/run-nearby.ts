@@ -2,6 +2,7 @@ import { rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { directFaultLookupOf } from '../../../../checkers/analysis/fault-lookup.js';
 import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
+import { isDeath } from '../../../../checkers/core/finding-id.js';
 import { concludeObligations } from '../../../../checkers/core/obligations/conclude.js';
 import {
   decideRuns,
@@ -17,7 +18,6 @@ import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { hasStallableNodes } from '../../simulators/stalls/plan.js';
 import { listedStallsOf, listUnreachedStalls } from '../../simulators/stalls/section.js';
-import { isDeath } from '../explore/tally.js';
 import { listPassedPlaces, planStallSchedules } from './moved-stalls.js';
 import {
   countNearbySchedules,

@@ -1,6 +1,6 @@
 import type { TimeBudget } from '../../../../checkers/core/checker.js';
 import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
-import { ruleOfFinding } from '../../../../checkers/core/finding-id.js';
+import { isDeath, ruleOfFinding } from '../../../../checkers/core/finding-id.js';
 import { FAULT_KINDS, type FaultKind } from '../../../history/fault-kinds.js';
 import { FAULTS } from '../../../run/faults/registry.js';
 import { searchHostOf } from '../../../run/host-traits.js';
@@ -12,7 +12,6 @@ import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { programOf } from '../../courses/program/section.js';
 import { checkInterruptibly } from '../explore/check-interruptibly.js';
-import { isDeath } from '../explore/tally.js';
 import { findRuleViolation } from '../variants/variant.js';
 import { openVariantRunner } from '../variants/variant-runner.js';
 import {

@@ -5,6 +5,7 @@ import { formatOptions, type OptionFlags, pickFlags, type RunRequest } from '../
 import { resolveSystemArgument } from '../../../app/system-argument.js';
 import { UsageError } from '../../../app/usage-error.js';
 import type { ConformanceSummary } from '../../../conform/report/summary.js';
+import { MAX_CONFORMANCE_SEARCH_SEEDS } from '../../../conform/suite-search.js';
 import type { History } from '../../../history/history.js';
 import type { Report } from '../../../report/report.js';
 import { isSimulatedByDefault } from '../../../run/host-traits.js';
@@ -32,7 +33,6 @@ export function completedSearchOf(search: ConformanceSearch | undefined): Comple
   return search !== undefined && 'report' in search ? search : undefined;
 }
 
-export const MAX_CONFORMANCE_SEARCH_SEEDS = 100;
 /** The search grows with `--seeds`, because a user who lowers that wants a quick result. */
 const SEARCH_SEEDS_PER_SEED = 20;
 /** A system with members takes seconds for each seed, so it gets fewer. */

@@ -13,7 +13,7 @@ import {
 } from './compare-trial.js';
 import { explainFinding } from './findings/explain-finding.js';
 import { JUDGMENTS, type Judgment } from './judgments/table.js';
-import { listTrialObligations } from './obligations.js';
+import { hasComparedChange, listTrialObligations } from './obligations.js';
 import { isAcknowledged, type SerialRuns } from './serial-runs.js';
 import type { ChangedRow } from './state/rows.js';
 import { listChangedPaths } from './state/states.js';
@@ -56,7 +56,12 @@ export const compare: Checker = {
   }),
   needs: { trials: 'a trial that reached its step' },
   // Trials roll the state back and provoke refusals, so what holds for a workload does not hold for them.
-  ownRuns: { includes: hasTrials, listObligations: listTrialObligations },
+  ownRuns: {
+    includes: hasTrials,
+    listObligations: listTrialObligations,
+    whyEmpty: ({ coverage }, obligations) =>
+      coverage.comparison && !hasComparedChange(obligations) ? 'the trials compared nothing' : undefined,
+  },
   check(history) {
     if (!hasTrials(history))
       return uncheckedFindings(compare, 'vacuous', 'the scenario has no "trials", which "conform" derives');

@@ -1,8 +1,10 @@
 import { EXIT, outcomeOfExitCode } from '../../../app/exit-code.js';
 import { asPathArgument } from '../../../app/options/command-line.js';
-import { formatOptions, type RunRequest } from '../../../app/options/run-request.js';
+import { formatOptions, parseRunRequest } from '../../../app/options/run-request.js';
 import { writeOutputFile } from '../../../app/reports/output-paths.js';
 import { createReportCollector } from '../../../app/reports/report-collector.js';
+import { UsageError } from '../../../app/usage-error.js';
+import type { ConformFlags } from '../../../cli/commands/conform.js';
 import { type CliConsole, contextOf } from '../../../cli/console.js';
 import { type ReportFlags, textOutputOf } from '../../../cli/output/report-files.js';
 import { reportOnDryRun } from '../../../conform/suite-report.js';
@@ -15,36 +17,26 @@ import { PLAIN_LAYOUT, type TextLayout, wrapText } from '../../../report/termina
 import { VERSION } from '../../../support/package-root.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { type DryRunOutcome, performDryRun } from './dry-run.js';
-import {
-  formatOperationProblems,
-  formatOperationRow,
-  OPERATION_HEADING,
-  type ShownOperation,
-} from './operation-table.js';
+import { createOperationTable } from './operation-table.js';
 import { formatUncompared } from './uncompared-list.js';
 
-/** Prints the table of operations row by row. `finish` explains the rows that did nothing. */
-export function createOperationTable(print: (text: string) => void, layout: TextLayout) {
-  let rows: ShownOperation[] = [];
-  return {
-    add(row: ShownOperation): void {
-      print((rows.length === 0 ? OPERATION_HEADING : '') + formatOperationRow(row));
-      rows.push(row);
-    },
-    finish(): void {
-      if (rows.length > 0) print(`${formatOperationProblems(rows, layout)}\n`);
-      rows = [];
-    },
-  };
+export interface DryRunFlags extends ConformFlags {
+  dryRun?: boolean;
+  /** The flag of a later feature. */
+  workers?: unknown;
 }
 
 /** Performs `conform --dry-run`, writes its reports, and returns the exit code. */
-export async function printDryRun(
-  system: string,
-  request: RunRequest,
-  flags: ReportFlags,
-  console: CliConsole,
-): Promise<number> {
+export async function printDryRun(system: string, flags: DryRunFlags, console: CliConsole): Promise<number> {
+  const request = await parseRunRequest(flags);
+  const verdictFlags = {
+    '--workers': flags.workers,
+    '--badge': flags.badge,
+    '--baseline': request.baseline,
+    '--update-baseline': request.updateBaseline,
+  };
+  const [flag] = Object.entries(verdictFlags).find(([, value]) => value !== undefined) ?? [];
+  if (flag !== undefined) throw new UsageError(`${flag} cannot be combined with --dry-run, which runs no scenario.`);
   const { print, layout } = textOutputOf(flags, console);
   const table = createOperationTable(print, layout);
   const outcome = await performDryRun(system, request, contextOf(console), table.add);

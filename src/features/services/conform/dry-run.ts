@@ -10,8 +10,7 @@ import type { RunRequest } from '../../../app/options/run-request.js';
 import { hasDerivedSuite } from '../../../app/scenario-files.js';
 import { resolveSystemArgument } from '../../../app/system-argument.js';
 import { UsageError } from '../../../app/usage-error.js';
-import { type PlannedSuite, planSuite } from '../../../conform/plan-suite.js';
-import { estimateSuiteSeconds } from '../../../conform/time-estimate.js';
+import type { PlannedSuite } from '../../../conform/plan-suite.js';
 import { maskReportText } from '../../../history/output-masking.js';
 import type { NodeOutput } from '../../../hosts/sim/simulator.js';
 import { writeNodeOutput } from '../../../run/run.js';
@@ -20,6 +19,8 @@ import type { ComparisonPreview } from '../perform/rounds/preview.js';
 import { createSessionPool, type SessionPool } from '../perform/sessions/session-pool.js';
 import { type DerivationObserver, nameSuiteFile } from './derived-scenarios.js';
 import type { ShownOperation } from './operation-table.js';
+import { planDerivedSuite } from './plan-derived-suite.js';
+import { estimateSuiteSeconds } from './suite-seconds.js';
 
 export interface DryRunOutcome {
   system: string;
@@ -65,7 +66,12 @@ export async function performDryRun(
   const sessions = createSessionPool();
   const { suite, uncompared, isInterrupted } = await context
     .interruptible(async (signal) => {
-      const suite = await planSuite(system, request, context, { signal, sessions, isOnWorkers: false, observer });
+      const suite = await planDerivedSuite(system, request, context, {
+        signal,
+        sessions,
+        isOnWorkers: false,
+        observer,
+      });
       const hasStopped = signal.aborted || failure !== undefined;
       const uncompared = hasStopped ? undefined : await findUncompared(suite, sessions, context, signal);
       return { suite, uncompared, isInterrupted: signal.aborted };
@@ -81,7 +87,7 @@ export async function performDryRun(
   const hasGivenFailed = operations.some(({ kind, problem }) => kind === 'given' && problem !== undefined);
   if (failure !== undefined && !hasGivenFailed)
     return { ...outcome, stopped: maskReportText(failure), code: EXIT.broken };
-  const derived = suite.plan.derived!;
+  const { derived } = suite;
   // An operation's own problem says more than the fact that its steps are unknown.
   const stopped = hasProblem ? undefined : derived.whyUnknown;
   if (failure !== undefined || derived.isDiagnostic) return { ...outcome, stopped, code: EXIT.undecided };

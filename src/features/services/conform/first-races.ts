@@ -1,14 +1,13 @@
 /**
  * Runs the first races of a derived suite while the rest of the suite is still unknown, so that the first verdicts do not wait for all
- * traces. run-suite.ts later takes their results in place of running them again. See derive-in-stages.ts.
+ * traces. trial-schedule.ts later takes their results in place of running them again. See derive-in-stages.ts.
  */
 
-import type { AppContext } from '../../../app/context.js';
 import { EXIT } from '../../../app/exit-code.js';
 import type { RunRequest } from '../../../app/options/run-request.js';
 import { executeRuns, type FinishedRun } from '../../../app/run/execute-runs.js';
 import { planRuns } from '../../../app/run/plan-runs.js';
-import type { ConformHooks } from '../../../conform/conform-hooks.js';
+import type { SuiteRunOptions } from '../../../conform/run-suite.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { trialsOf } from '../definition/trials.js';
@@ -16,13 +15,8 @@ import { canShareMembers, type SessionPool } from '../perform/sessions/session-p
 import { createSharedExecutor } from './shared-executor.js';
 
 /** What all runs of one command share. */
-export interface SuiteContext {
-  context: AppContext;
-  hooks: ConformHooks;
+export interface SuiteContext extends Omit<SuiteRunOptions, 'request'> {
   sessions: SessionPool;
-  signal: AbortSignal;
-  /** The value of `performance.now()` after which no further scenario starts. */
-  deadline: number;
 }
 
 export type FirstRaces = ReturnType<typeof createFirstRaces>;
@@ -38,16 +32,16 @@ const WAIT_TOLERANCE = 50e6;
 /** An undecided run has no verdict yet, because a later scenario may do what it has not. */
 const hasVerdict = ({ code }: FinishedRun) => code === EXIT.asExpected || code === EXIT.notAsExpected;
 
-export function createFirstRaces(suiteContext: SuiteContext) {
+export function createFirstRaces(suiteContext: SuiteContext, onStart: () => void) {
   const { context, hooks, sessions, signal, deadline } = suiteContext;
   const finished: FirstRace[] = [];
 
   /** Stops at the first scenario that does not pass, because the order of the others depends on its finding. Returns false if none may follow. */
   async function run(scenarios: readonly Scenario[], request: RunRequest): Promise<boolean> {
     if (scenarios.length === 0 || !scenarios.every(canShareMembers)) return true;
-    hooks.onPlanned?.();
+    onStart();
     const planned = planRuns(scenarios, request, context);
-    // The repetition also tests the snapshots, which make later starts cheaper. The pool keeps its result for run-suite.ts.
+    // The repetition also tests the snapshots, which make later starts cheaper. The pool keeps its result for trial-schedule.ts.
     const afterLocalRun = async () => void (await repeatFirstRequests(suiteContext));
     await executeRuns(planned, createSharedExecutor(1, { sessions, context, afterLocalRun }), request, context, {
       isOver: () => performance.now() >= deadline,

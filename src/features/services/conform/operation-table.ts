@@ -127,9 +127,9 @@ function advise({ request, kind }: OperationRow, problem: OperationProblem): str
   return `Choose arguments that the service accepts. ${SUPPLY_STATE}`;
 }
 
-export const OPERATION_HEADING = formatColumns('operation', 'reply', 'wrote');
+const OPERATION_HEADING = formatColumns('operation', 'reply', 'wrote');
 
-export function formatOperationRow({ operation, kind, user, after, reply, wrote, problem }: ShownOperation): string {
+function formatOperationRow({ operation, kind, user, after, reply, wrote, problem }: ShownOperation): string {
   const name = kind === 'given' ? `${operation} (given${user ? `, ${user}` : ''})` : operation;
   const written = wrote.join(', ') || (problem && kind !== 'read' ? 'NOTHING' : '-');
   return formatColumns(name, reply, after.length > 0 ? `${written} (after ${joinWithAnd(after)})` : written);
@@ -159,4 +159,19 @@ export function formatOperationProblems(rows: readonly ShownOperation[], layout:
     ];
     return `\n${lines.join('\n')}\n`;
   }).join('');
+}
+
+/** Prints the table of operations row by row. `finish` explains the rows that did nothing. */
+export function createOperationTable(print: (text: string) => void, layout: TextLayout) {
+  let rows: ShownOperation[] = [];
+  return {
+    add(row: ShownOperation): void {
+      print((rows.length === 0 ? OPERATION_HEADING : '') + formatOperationRow(row));
+      rows.push(row);
+    },
+    finish(): void {
+      if (rows.length > 0) print(`${formatOperationProblems(rows, layout)}\n`);
+      rows = [];
+    },
+  };
 }

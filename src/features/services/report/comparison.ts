@@ -2,6 +2,7 @@ import { listFindingIds } from '../../../../checkers/core/finding-id.js';
 import { isNote } from '../../../../checkers/core/obligations/obligation.js';
 import { type ComparisonFacts, SERVER_ERROR_NOTE } from '../../../../checkers/core/verdict.js';
 import type { ConformanceRun } from '../../../conform/report/conformance-run.js';
+import type { SummaryAdditions, SummarySection } from '../../../conform/report/summary.js';
 import type { CompareSettings } from '../../../history/trial-events.js';
 import { groupByKey } from '../../../support/collections.js';
 import { joinWithAnd } from '../../../support/format-text.js';
@@ -33,6 +34,13 @@ export interface ComparisonSummary extends Omit<ComparisonFacts, 'usedWaivers'> 
   serverErrors: ServerError[];
   /** `matched` is absent if it matched nothing, but a trial that it may match did not run. */
   waivers: { key: (typeof WAIVER_KEYS)[number]; entry: string; matched?: boolean }[];
+}
+
+declare module '../../../conform/report/summary.js' {
+  interface ConformanceSummary {
+    /** Present if the suite has trials. */
+    comparison?: ComparisonSummary;
+  }
 }
 
 export interface SuiteFinding extends Symptom {
@@ -125,8 +133,24 @@ function listSuiteFindings(runs: readonly ConformanceRun[]): SuiteFinding[] {
   );
 }
 
+export function describeComparison(comparison: ComparisonSummary, runs: readonly ConformanceRun[]): SummaryAdditions {
+  const { isWholeSuite, trials, serialRuns } = comparison;
+  const hasOtherFailure = runs.some(({ report }) =>
+    report.checks.some(({ checker, verdict }) => verdict === 'fail' && checker !== 'compare'),
+  );
+  return {
+    lead: countCauses(comparison),
+    extent: ` Compared ${pluralize(trials, 'trial')} with ${pluralize(serialRuns, 'serial run')}.`,
+    sections: listComparisonSections(comparison),
+    untested: listUncompared(comparison),
+    isWholeSuite,
+    // The summary lists the findings, and says why scenarios are undecided.
+    replacesTable: isWholeSuite && !hasOtherFailure,
+  };
+}
+
 /** Returns a sentence with a trailing space, or '' if there is no finding. */
-export function countCauses({ findings, otherFindings = [] }: ComparisonSummary): string {
+function countCauses({ findings, otherFindings = [] }: ComparisonSummary): string {
   const count = (findings.at(-1)?.cause ?? 0) + otherFindings.length;
   const total = findings.length + otherFindings.length;
   if (count === 0) return '';
@@ -149,14 +173,6 @@ function describeCause([first, ...others]: readonly SuiteFinding[]): SummarySect
     heading: `Cause ${first.cause}, ${pluralize(others.length + 1, 'finding')} in ${abridgePaths(first.paths) || 'the replies'}`,
     items: [{ text: describeFinding(first), code: first.file }, ...others.map(describeOther)],
   };
-}
-
-/** A part of a summary. `code` is a line to copy, and `lines` are quoted output. `link` is the ID of a part of the page that has more. */
-export interface SummarySection {
-  heading: string;
-  /** `href` is the path that `code` links to, with an anchor. */
-  items: { text: string; code?: string; href?: string; lines?: string[] }[];
-  link?: string;
 }
 
 /** Only so many errors have their statements. More would push the findings off the screen. */

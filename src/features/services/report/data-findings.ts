@@ -1,5 +1,6 @@
 import { findingIdOf } from '../../../../checkers/core/finding-id.js';
 import type { Verdict } from '../../../../checkers/core/verdict.js';
+import { omitFindingData } from '../../../conform/baseline/baseline-file.js';
 import type { History } from '../../../history/history.js';
 import { maskSecrets } from '../../../support/redact.js';
 import { generalizeIds } from '../../clusters/traffic/message-pattern.js';
@@ -15,7 +16,6 @@ import { findWaiver } from '../model/trials.js';
  */
 
 const NO_DATA = 'the replies';
-const WITH_DATA = /^(.*?\bcompare\/\S+ "(?:[^"\\]|\\.)*") in .*$/;
 /** A field of a hash or a document may be named after an ID. A column such as `line2` is not. */
 const ID_PART = /(?:^|-)\d+$|@|\d{4}|[\da-f]{12}/;
 
@@ -23,11 +23,6 @@ export function nameDataFindings(id: string, paths: readonly string[]): string[]
   const names = paths.map((path) => generalizeIds(maskSecrets(path), (part) => ID_PART.test(part)));
   const quoted = names.map((name) => (/^[ -~]*[!-~]$/.test(name) ? name : JSON.stringify(name)));
   return (quoted.length > 0 ? quoted : [NO_DATA]).map((name) => `${id} in ${name}`);
-}
-
-/** Takes a finding or a line of a baseline. Other texts stay as they are. */
-export function omitFindingData(text: string): string {
-  return text.replace(WITH_DATA, '$1');
 }
 
 /** A check reports one rule for each pair, so only its history shows the failing trials of the others. */

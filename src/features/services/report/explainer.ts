@@ -1,3 +1,4 @@
+import { findingIdOf } from '../../../../checkers/core/finding-id.js';
 import { hasServerErrorNote, type Violation } from '../../../../checkers/core/verdict.js';
 import { nodeLogsOfRun, trafficOfRun } from '../../../app/reports/node-logs.js';
 import type { RunExplainer } from '../../../app/run/run-report.js';
@@ -6,9 +7,11 @@ import type { Story } from '../../../report/explanation/select-events.js';
 import { withSections } from '../../../report/report.js';
 import { narrateMembers, renderTrafficView } from '../../clusters/report/explainer.js';
 import { selectMemberLogSteps } from '../../clusters/report/member-log-steps.js';
+import type { ComparisonFinding } from '../compare/findings/explain-finding.js';
 import { hasTrials } from '../compare/trial-results.js';
 import { formatComparison, formatWaiverChoices } from './comparison-lines.js';
 import { renderComparisonSection, renderServerErrorsSection } from './comparison-section.js';
+import { nameDataFindings } from './data-findings.js';
 import { createServerErrorSection, explainServerErrors, selectExceptionSteps } from './server-errors.js';
 import { listDifferingColumns } from './trial-lines.js';
 import { selectTrialStory } from './trial-story.js';
@@ -25,6 +28,11 @@ export const trialsExplainer: RunExplainer = {
       evidence: formatComparison(violation, layout),
       choices: formatWaiverChoices(violation),
     }),
+    nameData(violation) {
+      const { allPaths, paths } = (violation as ComparisonFinding).details;
+      const id = findingIdOf('compare', violation);
+      return { all: nameDataFindings(id, allPaths), reported: nameDataFindings(id, paths) };
+    },
   },
   amendRunReport(report, result, history) {
     if (!hasServerErrorNote(result.checks)) return report;

@@ -1,19 +1,15 @@
-import { checkModelTrial, type ModelOutcome } from '../../../test/support/history/trial-histories.js';
-import { sampleReport, sampleVerdict } from '../../../test/support/report/sample-report.js';
-import { findComparisonFinding } from '../../features/services/compare/findings/explain-finding.js';
-import {
-  chooseFindingToConfirm,
-  findNewFinding,
-  mergeDataFindings,
-} from '../../features/services/perform/sessions/confirm-finding.js';
-import { toSymptom } from '../../features/services/report/causes.js';
-import { nameDataFindings } from '../../features/services/report/data-findings.js';
-import { renderJunit } from '../../report/ci/junit.js';
-import type { RunResult } from '../../run/result.js';
-import type { ConformanceRun } from '../report/conformance-run.js';
-import { compareWithBaseline } from './apply-baseline.js';
-import { parseBaseline } from './baseline-file.js';
-import { listGapLines, listKnownFindings, listRunGaps } from './gaps.js';
+import { checkModelTrial, type ModelOutcome } from '../../../../test/support/history/trial-histories.js';
+import { sampleReport, sampleVerdict } from '../../../../test/support/report/sample-report.js';
+import { compareWithBaseline } from '../../../conform/baseline/apply-baseline.js';
+import { parseBaseline } from '../../../conform/baseline/baseline-file.js';
+import { listGapLines, listKnownFindings, listRunGaps } from '../../../conform/baseline/gaps.js';
+import type { ConformanceRun } from '../../../conform/report/conformance-run.js';
+import { renderJunit } from '../../../report/ci/junit.js';
+import type { RunResult } from '../../../run/result.js';
+import { findComparisonFinding } from '../compare/findings/explain-finding.js';
+import { chooseFindingToConfirm, findNewFinding, mergeDataFindings } from '../perform/sessions/confirm-finding.js';
+import { toSymptom } from '../report/causes.js';
+import { nameDataFindings } from '../report/data-findings.js';
 
 const FILE = 'derived-compare-pay-pay.yaml';
 const OLD_LINE = 'derived-compare-pay-pay: compare/no-serial-order "pay + pay"';

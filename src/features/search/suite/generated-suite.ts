@@ -1,0 +1,108 @@
+/** With `--sim`, `conform` follows its scenarios with a short generated search, and shrinks the first failure. */
+
+import type { ConformResult } from '../../../api/conform.js';
+import { EXIT } from '../../../app/exit-code.js';
+import type { RunRequest } from '../../../app/options/run-request.js';
+import { exitCodeOfRuns, type TestedSuite } from '../../../conform/conclude-suite.js';
+import type { ConformanceTest, FollowUpResult, SuiteStages } from '../../../conform/suite.js';
+import { PLAIN_LAYOUT } from '../../../report/terminal/layout.js';
+import { toExploreResult } from '../api.js';
+import { createShrinkPrinter } from '../commands/shrink-printer.js';
+import { summarizeFindings } from '../search-result.js';
+import { explorationToJson } from '../session/explore-report.js';
+import { shrinkFailure } from '../session/shrink-failures.js';
+import { formatShrunkFile, shrunkFileToJson } from '../session/shrink-report.js';
+import type { ShrunkFile } from '../shrink/scenario-file.js';
+import { chooseFailureToShrink } from './choose-failure.js';
+import {
+  type CompletedSearch,
+  type ConformanceSearch,
+  completedSearchOf,
+  formatLongerSearch,
+  searchAfterScenarios,
+} from './generated-search.js';
+import { formatSearch, toSuiteSearch } from './search-outcome.js';
+
+export function openGeneratedSuite(test: ConformanceTest): Pick<SuiteStages, 'search' | 'planFollowUp'> {
+  const { nameOrPath, context, quietContext, hooks } = test;
+  let search: ConformanceSearch | undefined;
+
+  async function addSearch(tested: TestedSuite): Promise<TestedSuite> {
+    if (!isSearchDue(tested, test)) return tested;
+    const { request, results } = tested;
+    const found = await searchAfterScenarios(nameOrPath, results.summary, request, quietContext, (report, history) =>
+      hooks.onSearchFailure?.(report, history),
+    );
+    search = found;
+    const completed = completedSearchOf(found);
+    return {
+      ...tested,
+      results: {
+        ...results,
+        search: completed && toSuiteSearch(completed),
+        interrupted: completed?.code === EXIT.interrupted,
+        formatAppendix: (layout) => formatSearch(found, layout),
+      },
+    };
+  }
+
+  /** A longer search is suggested after a short one, or after a suite that has passed without one. */
+  function suggestsLongerSearch(tested: TestedSuite, code: number): boolean {
+    if (!canSearch(tested, test) || tested.results.interrupted) return false;
+    return search === undefined ? code === EXIT.asExpected : completedSearchOf(search) !== undefined;
+  }
+
+  return {
+    search: addSearch,
+    planFollowUp(concluded, code) {
+      const { request } = concluded;
+      const completed = completedSearchOf(search);
+      const target = chooseFailureToShrink(concluded, completed);
+      async function perform(): Promise<FollowUpResult> {
+        const { print, layout = PLAIN_LAYOUT } = hooks;
+        const observer = print ? createShrinkPrinter(request, print, context.program, layout) : {};
+        const shrinking = { ...request, deadline: test.deadline };
+        const shrunk = target ? [await shrinkFailure(target.seeded, target.rule, shrinking, context, observer)] : [];
+        const isSuggested = suggestsLongerSearch(concluded, code);
+        const nextStep = isSuggested ? formatLongerSearch(nameOrPath, request, context.program) : '';
+        return { ...describeShrinking(shrunk, completed, request, context.program), nextStep };
+      }
+      return { explainsFailure: target !== undefined, perform };
+    },
+  };
+}
+
+function canSearch({ suite, guard }: TestedSuite, { system }: ConformanceTest): boolean {
+  return suite.hasRules && system.outside === undefined && guard.stopReason() === undefined;
+}
+
+function isSearchDue(tested: TestedSuite, test: ConformanceTest): boolean {
+  const { request, results } = tested;
+  // These options ask to spare this machine.
+  const optionsAgainstSearch = [request.first, request.for, request.only?.[0], test.hooks.distribute];
+  const isWanted = optionsAgainstSearch.every((option) => option === undefined);
+  const worstRunCode = exitCodeOfRuns(tested);
+  const hasNoFailure = worstRunCode === EXIT.asExpected || worstRunCode === EXIT.undecided;
+  return canSearch(tested, test) && isWanted && !results.interrupted && hasNoFailure;
+}
+
+function describeShrinking(
+  shrunk: readonly ShrunkFile[],
+  search: CompletedSearch | undefined,
+  { flags }: RunRequest,
+  program: readonly string[],
+): Omit<FollowUpResult, 'nextStep'> {
+  return {
+    interrupted: shrunk.some((file) => 'interrupted' in file),
+    hasKeptFile: shrunk.some((file) => 'path' in file),
+    format: (layout) => shrunk.map((file) => formatShrunkFile(file, flags, program, layout)),
+    toJson: () => ({
+      shrunk: shrunk.map((file) => shrunkFileToJson(file, flags, program)),
+      ...(search && { search: explorationToJson(search.report) }),
+    }),
+    toResultFields: (): Partial<ConformResult> => ({
+      ...summarizeFindings(shrunk, search?.report.exploration),
+      ...(search && { search: toExploreResult(search.report, search.code) }),
+    }),
+  };
+}
