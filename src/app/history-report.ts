@@ -6,7 +6,6 @@ import { concludeObligations, RUN_COMPLETES, type RunVerdict } from '../../check
 import { decide } from '../../checkers/core/obligations/obligation.js';
 import { runCheckers } from '../../checkers/core/run-checkers.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
-import { type CheckedProgram, checkProgramRun } from '../features/courses/program/check-program.js';
 import type { History } from '../history/history.js';
 import { operationMeaningOf } from '../history/meaning.js';
 import { traitsOf } from '../history/traits.js';
@@ -17,6 +16,8 @@ import { describeRuledOutLevels } from '../report/violations.js';
 import { type CheckOverrides, decideVerdict } from '../run/check-run.js';
 import { earlyStopReason } from '../run/expectations.js';
 import { qualifyImportedChecks } from '../run/imported-checks.js';
+import { type Findings, TESTBEDS } from '../run/testbed.js';
+import { SECTIONS } from '../scenario/section.js';
 import { pluralize } from '../support/pluralize.js';
 import { type CheckSelection, selectChecks } from './check-selection.js';
 import { recoverScenario } from './recorded-scenario.js';
@@ -29,8 +30,8 @@ export function runSelectedChecks(
   onProgress?: (text: string) => void,
   budget?: TimeBudget,
 ): Verdict[] {
-  const ofProgram = checkRecordedProgram(history, selection, budget);
-  if (ofProgram !== undefined) return ofProgram.checks;
+  const ofOutcome = checkRecordedOutcome(history, selection, budget);
+  if (ofOutcome !== undefined) return ofOutcome.checks;
   const checks = runCheckers(
     withResultsOfSystem(history, selection),
     selectChecks(history, selection),
@@ -44,16 +45,18 @@ export function selectsChecks({ checkers, level, model, customModel }: CheckSele
   return [checkers, level, model, customModel].some((one) => one !== undefined);
 }
 
-const checkedPrograms = new WeakMap<History, CheckedProgram>();
+const checkedOutcomes = new WeakMap<History, Findings>();
 
-/** Returns undefined unless the history is of a whole program, whose output determines its checks. */
-function checkRecordedProgram(history: History, selection: CheckSelection, budget?: TimeBudget) {
-  const { program } = (history.header.scenario ?? {}) as { program?: unknown };
-  if (program === undefined || selectsChecks(selection)) return undefined;
+/** Returns undefined unless a key of the recorded scenario selects a testbed that checks its runs by itself. */
+function checkRecordedOutcome(history: History, selection: CheckSelection, budget?: TimeBudget): Findings | undefined {
+  const recorded = Object(history.header.scenario);
+  const checkOutcome = Object.values(SECTIONS)
+    .map(({ name, testbed }) => (testbed && recorded[name] !== undefined ? TESTBEDS[testbed].checkOutcome : undefined))
+    .find((check) => check !== undefined);
+  if (checkOutcome === undefined || selectsChecks(selection)) return undefined;
   const { scenario } = recoverScenario(history, 'the history');
-  if (scenario && !checkedPrograms.has(history))
-    checkedPrograms.set(history, checkProgramRun(scenario, history, budget));
-  return checkedPrograms.get(history);
+  if (scenario && !checkedOutcomes.has(history)) checkedOutcomes.set(history, checkOutcome(scenario, history, budget));
+  return checkedOutcomes.get(history);
 }
 
 /** A history has the nodes' own words, so a system file may explain them after the run. */
@@ -92,7 +95,7 @@ export function buildHistoryReport(
   );
   const { verdict, because, obligations, notExercised, remarks, onTrust, exercise } = noteTruncation(
     history,
-    checkRecordedProgram(history, selection)?.verdict ?? decided,
+    checkRecordedOutcome(history, selection)?.verdict ?? decided,
   );
   const advice = isSelection ? [] : adviseOnStaleCounter(checks);
   const statistics = reportedStatisticsOf(history);

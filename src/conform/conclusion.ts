@@ -70,7 +70,9 @@ export function formatConformanceConclusion(
   const { kind, summary } = deriveReportOutcome(first.report);
   const commands = [
     ...(history === undefined ? [] : [showCommand]),
-    ...(host === 'sim' || first.report.findingFile ? [rerunCommandOf(first.report)] : []),
+    ...(host === 'sim' || first.report.sections?.some(({ isRepeatable }) => isRepeatable)
+      ? [rerunCommandOf(first.report)]
+      : []),
   ];
   // The title of a derived scenario names the fault and its place.
   const isDerived = derived?.scenarios.includes(scenarioNameOf(first.report.file!));

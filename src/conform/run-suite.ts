@@ -6,12 +6,13 @@
  * only another seed can show that a transfer ever succeeds. The collector then calls the hooks, and keeps it for the summary.
  */
 
+import { dirname } from 'node:path';
 import { findFlood } from '../../checkers/analysis/operations.js';
 import type { Obligation } from '../../checkers/core/obligations/obligation.js';
 import type { AppContext } from '../app/context.js';
 import { EXIT } from '../app/exit-code.js';
 import type { RunRequest } from '../app/options/run-request.js';
-import { executeRuns, type FinishedRun, type RunExecutor, type RunObserver } from '../app/run/execute-runs.js';
+import type { FinishedRun, RunExecutor, RunObserver } from '../app/run/execute-runs.js';
 import { describeInterruptedRun } from '../app/run/interrupted-run.js';
 import { type PlannedRun, planSeeds } from '../app/run/plan-runs.js';
 import type { History } from '../history/history.js';
@@ -32,7 +33,6 @@ import { testsDetails } from './select-scenarios.js';
 import { type CountedRun, setAsideShoulds } from './should-expectations.js';
 import { createSimulationGuard, type SimulationGuard } from './simulation-guard.js';
 import { createTimeEstimate } from './time-estimate.js';
-import { dirname } from 'node:path';
 
 export interface SuiteRunOptions {
   request: RunRequest;

@@ -30,10 +30,6 @@ export interface Report {
   history?: string;
   /** The file that the user named: a scenario, a log or an assignment output. */
   file?: string;
-  /** The scenario that repeats one trial of `file`, to confirm its finding. */
-  findingFile?: string;
-  /** What the comparison has found in this run and in the one that it confirms. See `listDataFindings`. */
-  dataFindings?: readonly string[];
   /** The line of `file` that contains the first violation or error. */
   line?: number;
   /** Duration of the run in seconds. Absent if nothing was run. */
@@ -100,6 +96,10 @@ export interface ReportSection {
   omits?: readonly ('statistics' | 'exercise' | 'throughput' | 'inspect')[];
   /** Whether the reason for the verdict may go on with lines of a program's output, which must not be wrapped. */
   quotesOutput?: boolean;
+  /** For a baseline: the findings with their data, if the run has shown more of them than its violations do. */
+  findings?: readonly string[];
+  /** Whether the command that reruns the report shows its failure even in real time. */
+  isRepeatable?: boolean;
   /** Further keys of the run in `--json`. */
   json?: Readonly<Record<string, unknown>>;
   /** Further CSV columns and JUnit properties. */

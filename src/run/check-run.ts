@@ -45,8 +45,9 @@ export function checkRun(
   budget?: TimeBudget,
 ): Pick<RunResult, 'checks' | 'unmet' | 'verdict' | 'asExpected'> {
   const expected = 'fail' in scenario.expect ? scenario.expect : scenario.expect.verdict;
-  const usual = () => checkOperations(scenario, history, stopped, overrides, onProgress, budget);
-  const { checks, verdict, unmet } = testbedOf(scenario).check(scenario, history, usual, budget);
+  const { checks, verdict, unmet } =
+    testbedOf(scenario).checkOutcome?.(scenario, history, budget) ??
+    checkOperations(scenario, history, stopped, overrides, onProgress, budget);
   const obligations = requireExpectedVerdict(verdict, expected, checks);
   return { checks, unmet, verdict: { ...verdict, obligations }, asExpected: decide(obligations).verdict === 'pass' };
 }

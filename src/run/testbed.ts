@@ -56,9 +56,9 @@ export interface Testbed {
 
   /** Returns the text to save in the run's folder. */
   maskOutput(output: NodeOutput): string;
-  /** Checks a run. `checkOperations` applies the scenario's checkers and expectations to its history. */
-  check(scenario: Scenario, history: History, checkOperations: () => Findings, budget?: TimeBudget): Findings;
-  /** Returns what `checkOperations` must also require. */
+  /** Present if a run has no operations. It then takes the place of the scenario's checkers and expectations. */
+  checkOutcome?(scenario: Scenario, history: History, budget?: TimeBudget): Findings;
+  /** Returns what a run with operations must also meet. */
   listObligations(scenario: Scenario, history: History): Obligation[];
 }
 
@@ -141,7 +141,6 @@ export const nodesTestbed: Testbed = {
     }),
   withRealTime: (_scenario, _options, body) => body(() => ATTACHED_NODES),
   maskOutput: ({ text }) => maskSecrets(text),
-  check: (_scenario, _history, checkOperations) => checkOperations(),
   listObligations: () => [],
 };
 

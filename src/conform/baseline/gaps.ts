@@ -51,7 +51,10 @@ export function listRunGaps(report: Report, scenario = scenarioNameOf(report.fil
   const reported = named.flatMap((one) => one.reported);
   const gaps = [
     ...ids.filter((id) => !compared.some((one) => omitFindingData(one) === id)).map(toGap),
-    ...(report.dataFindings ?? compared).map((one) => ({ ...toGap(one), isOfOtherTrial: !reported.includes(one) })),
+    ...(report.sections?.find(({ findings }) => findings)?.findings ?? compared).map((one) => ({
+      ...toGap(one),
+      isOfOtherTrial: !reported.includes(one),
+    })),
     ...report.unmet
       .filter((step) => !followsExit(report, step))
       .map((step) => ({

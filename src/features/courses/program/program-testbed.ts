@@ -34,7 +34,7 @@ export const programTestbed: Testbed = {
     });
   },
   maskOutput: ({ file = '', text }) => maskUnlessChecked(file, text),
-  check: (scenario, history, _checkOperations, budget) => ({
+  checkOutcome: (scenario, history, budget) => ({
     ...checkProgramRun(scenario, history, budget),
     unmet: [],
   }),

@@ -10,6 +10,7 @@ import { findComparisonFinding } from '../compare/findings/explain-finding.js';
 import { chooseFindingToConfirm, findNewFinding, mergeDataFindings } from '../perform/sessions/confirm-finding.js';
 import { toSymptom } from '../report/causes.js';
 import { nameDataFindings } from '../report/data-findings.js';
+import { createFindingSection } from '../report/finding-section.js';
 
 const FILE = 'derived-compare-pay-pay.yaml';
 const OLD_LINE = 'derived-compare-pay-pay: compare/no-serial-order "pay + pay"';
@@ -32,8 +33,8 @@ function loseUpdates(columns: string[], earlier?: string[], watchesEarlier = fal
 }
 
 function toRun(result: RunResult, screened?: RunResult): ConformanceRun {
-  const dataFindings = mergeDataFindings(result, screened);
-  return { number: 1, report: { ...sampleReport(), file: FILE, unmet: [], checks: result.checks, dataFindings } };
+  const sections = [createFindingSection(mergeDataFindings(result, screened))];
+  return { number: 1, report: { ...sampleReport(), file: FILE, unmet: [], checks: result.checks, sections } };
 }
 
 const listGaps = ([{ report }]: ConformanceRun[]) => listGapLines(listRunGaps(report));
@@ -73,7 +74,8 @@ describe('an old line without data', () => {
 
   test('does not excuse another rule of the same pair', () => {
     const run = toRun(loseUpdates(['clicks']));
-    run.report.dataFindings = [...run.report.dataFindings!, 'compare/both-succeeded "pay + pay" in the replies'];
+    const [section] = run.report.sections!;
+    section.findings = [...section.findings!, 'compare/both-succeeded "pay + pay" in the replies'];
     expect(apply(OLD_LINE, run).code).toBe(1);
   });
 });

@@ -12,6 +12,7 @@ import { canonicalJson } from '../../../history/json/exact-json.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { trialsOf } from '../definition/trials.js';
 import { canShareMembers, type SessionPool } from '../perform/sessions/session-pool.js';
+import { confirmingFileOf } from '../report/finding-section.js';
 import { createSharedExecutor } from './shared-executor.js';
 
 /** What all runs of one command share. */
@@ -84,7 +85,7 @@ function canReplace(early: Scenario, final: Scenario): boolean {
 /** A finding has been watched for long before it was confirmed. It is enough, unless a baseline needs all findings. */
 function hasWaitedEnough({ scenario, run }: FirstRace, final: Scenario): boolean {
   const trials = trialsOf(scenario);
-  const isSettled = trials!.brief === true && run.report.findingFile !== undefined;
+  const isSettled = trials!.brief === true && confirmingFileOf(run.report) !== undefined;
   return isSettled || trialsOf(final)!.wait! <= trials!.wait! + WAIT_TOLERANCE;
 }
 

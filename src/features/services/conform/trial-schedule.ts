@@ -13,6 +13,7 @@ import { findComparisonFinding } from '../compare/findings/explain-finding.js';
 import { matchesIgnored } from '../model/trials.js';
 import { canShareMembers } from '../perform/sessions/session-pool.js';
 import { hasKnownCause, isFaultSymptom, type Symptom, toSymptom } from '../report/causes.js';
+import { confirmingFileOf } from '../report/finding-section.js';
 import { type FirstRaces, repeatFirstRequests, type SuiteContext } from './first-races.js';
 import type { PlannedDerivedSuite } from './plan-derived-suite.js';
 import { createSharedExecutor } from './shared-executor.js';
@@ -48,7 +49,7 @@ export function createTrialSchedule(
   function rememberFinding({ report }: FinishedRun): void {
     const finding = findComparisonFinding(report.checks);
     // A finding that has joined a confirmed cause narrows the data that further ones must share.
-    const isConfirmed = report.findingFile !== undefined;
+    const isConfirmed = confirmingFileOf(report) !== undefined;
     if (finding && (isConfirmed || hasKnownCause(toSymptom(finding), confirmedFindings)))
       confirmedFindings.push(toSymptom(finding));
   }

@@ -14,6 +14,7 @@ import { FINDING_REPEATS } from '../compare/obligations.js';
 import { formatWaiver } from '../compare/trial-results.js';
 import { findWaiver, matchesIgnored } from '../model/trials.js';
 import { groupFindingsByCause, type Symptom, toSymptom } from './causes.js';
+import { confirmingFileOf } from './finding-section.js';
 import type { ServerError } from './server-errors.js';
 import { SERVER_ERRORS_ID, serverErrorsOf } from './server-errors.js';
 
@@ -122,11 +123,15 @@ export function summarizeComparison(
 
 /** Lists the findings by cause. Several seeds, or several starting states, may show one finding, which is listed once. */
 function listSuiteFindings(runs: readonly ConformanceRun[]): SuiteFinding[] {
-  const confirmedFirst = runs.toSorted((a, b) => Number(!a.report.findingFile) - Number(!b.report.findingFile));
-  const all = confirmedFirst.flatMap(({ report: { checks, scenario, file, findingFile = file! }, interrupted }) => {
+  const confirmedFirst = runs.toSorted(
+    (a, b) => Number(!confirmingFileOf(a.report)) - Number(!confirmingFileOf(b.report)),
+  );
+  const all = confirmedFirst.flatMap(({ report, interrupted }) => {
+    const { checks, scenario } = report;
+    const file = confirmingFileOf(report) ?? report.file!;
     const found = findComparisonFinding(checks);
     if (found === undefined || interrupted) return [];
-    return { ...toSymptom(found), trial: found.details.test.name, ...(scenario && { scenario }), file: findingFile };
+    return { ...toSymptom(found), trial: found.details.test.name, ...(scenario && { scenario }), file };
   });
   return groupFindingsByCause(all).flatMap((own, i) =>
     Array.from(groupByKey(own, ({ name }) => name).values(), ([first]) => ({ ...first, cause: i + 1 })),

@@ -1,10 +1,12 @@
 import type { ConfirmRun, PendingRun, PerformedRun, RunHooks } from '../../../../app/run/performer.js';
 import { rerunArguments } from '../../../../app/run/run-one.js';
 import type { Report } from '../../../../report/report.js';
+import { withSections } from '../../../../report/report.js';
 import type { RunResult } from '../../../../run/result.js';
 import { publishWork } from '../../../../support/work-channel.js';
 import { trialsOf } from '../../definition/trials.js';
 import type { Symptom } from '../../report/causes.js';
+import { createFindingSection } from '../../report/finding-section.js';
 import { confirmFinding, mergeDataFindings } from './confirm-finding.js';
 import type { SessionPool } from './session-pool.js';
 import { createSessionPool } from './session-pool.js';
@@ -60,10 +62,9 @@ export async function confirmTrials(
     const skipsCheckers = trialsOf(result.scenario) !== undefined && request.checkers.length > 0;
     const dataFindings = mergeDataFindings(result, screened, hooks.knownFindings);
     return {
-      ...report,
+      ...withSections(report, createFindingSection(dataFindings, screened && result.scenario.file)),
       ...(skipsCheckers && { remarks: [...(report.remarks ?? []), 'added checkers do not run on trials'] }),
-      ...(dataFindings.length > 0 && { dataFindings }),
-      ...(screened && { file: screened.scenario.file, findingFile: result.scenario.file }),
+      ...(screened && { file: screened.scenario.file }),
     };
   }
 
