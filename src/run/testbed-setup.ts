@@ -1,3 +1,5 @@
+import type { System } from '../banks/system/system.js';
+import type { FaultHost } from '../history/fault-kind-row.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { inheritForNode } from '../support/inherited-variables.js';
 import { findCommandInputs, listProgramSources } from '../support/program-sources.js';
@@ -23,7 +25,28 @@ export interface TestbedSetup {
   /** Whether its runs in real time cannot overlap, because they listen on the same ports. */
   hasFixedPorts(scenario: Scenario): boolean;
   describeEnvironment(scenario: Scenario): ProgramEnvironment;
+  /** See `searchHostOf`. */
+  describeSearchHost(system: System, wantsSimulation: boolean): HostTraits;
 }
+
+/** What a search needs to know about the host of its runs. */
+export interface HostTraits {
+  /** Whether a seed repeats its run exactly. Only then can a failure be shrunk. */
+  repeatsRuns: boolean;
+  /** Whether pilot runs can see the system's messages and timers. */
+  showsMessages: boolean;
+  /** Whether a run takes seconds, so that there is time for dozens of runs and not for thousands. */
+  hasCostlyRuns: boolean;
+  /** Its column in FAULT_KINDS. */
+  faultHost: FaultHost;
+}
+
+export const SIMULATED_NODES: HostTraits = {
+  repeatsRuns: true,
+  showsMessages: true,
+  hasCostlyRuns: false,
+  faultHost: 'simulatedNodes',
+};
 
 export interface PlannedCommand {
   /** True if other machines do the runs. */
@@ -51,6 +74,7 @@ export const nodesSetup: TestbedSetup = {
   prepare() {},
   ensureParallel() {},
   hasFixedPorts: () => false,
+  describeSearchHost: () => SIMULATED_NODES,
   describeEnvironment({ nodes }) {
     const runs = nodes.flatMap(({ run }) => ('command' in run ? [run] : []));
     const listPaths = () =>

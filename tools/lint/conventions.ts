@@ -69,27 +69,7 @@ const WRITES_OWN_MESSAGES = {
 };
 
 /** The code that may ask whether a system has members. */
-const KNOWS_MEMBERS = [
-  'src/features',
-  'src/features/clusters/supervision',
-  'src/history/member-lists.ts',
-  'src/features/clusters',
-  // The code that defines systems and traits.
-  'src/run/host-traits.ts',
-  'src/features/simulators/native/native-nodes.ts',
-  'src/features/clusters/outside/section.ts',
-  'src/scenario/system-file',
-  'src/history/traits.ts',
-  // The code that chooses a run's host, assembles its parts, and hands work to those that exist.
-  'src/app/run/host-choice.ts',
-  'src/features/simulators/launchers.ts',
-  'src/features/clusters/outside/scenario.ts',
-  'src/run/runner/components.ts',
-  'src/run/runner/phase-handlers.ts',
-  'src/run/simulate.ts',
-  'src/run/unsupported-faults.ts',
-  'src/run/relay/fault-injector.ts',
-];
+const KNOWS_MEMBERS = ['src/features', 'src/history/member-lists.ts', 'src/history/traits.ts'];
 
 /** `members` as a field or a variable, and a system's `cluster`. */
 const MEMBERS = String.raw`(\bmembers|\b(definition|system)[!?]?\.cluster)\b`;
@@ -140,7 +120,7 @@ export const BANS: readonly Ban[] = [
   {
     files: { paths: ['checkers', 'src'], except: KNOWS_MEMBERS },
     words: TEST_FOR_MEMBERS,
-    instead: 'a trait that names what the code needs, from src/history/traits.ts or src/run/host-traits.ts',
+    instead: 'a trait from src/history/traits.ts that names what the code needs, or a method of the testbed',
   },
   {
     files: WRITES_OWN_MESSAGES,

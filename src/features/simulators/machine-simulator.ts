@@ -13,12 +13,15 @@ import type { NetworkListener } from './network/network-listener.js';
 import type { UdpGuarantees } from './network/routes.js';
 import { createStreamNetwork, type StreamNetwork } from './network/stream-network.js';
 import type { NetworkTap } from './network/tap.js';
+import type { WireProtocols } from './network/wire.js';
 
 export interface NetworkOptions {
   seed: number;
   /** The addresses of the machines. By default each can only connect to itself. */
   layout?: NetworkLayout;
   tap?: NetworkTap | undefined;
+  /** By default, the network takes the contents of connections for plain bytes. */
+  protocols?: WireProtocols;
   /** Whether the listener gets the messages on the machines' connections. */
   decodesTraffic?: boolean;
   /** Whether a fault may have to keep all parts of a decoded request from its receiver. */
@@ -60,13 +63,14 @@ export function linkProgram(command: LinkCommand): LaunchedProgram {
 export function connectMachines(options: NetworkOptions, ports: NetworkPorts): StreamNetwork {
   const { now, schedule } = ports;
   const listener: () => NetworkListener | undefined = ports.listener;
-  const { seed, udp, layout = { addresses: {} }, mayLoseRequests, tap } = options;
+  const { seed, udp, layout = { addresses: {} }, protocols, mayLoseRequests, tap } = options;
   return createStreamNetwork({
     seed,
     now,
     schedule,
     udp,
     layout,
+    protocols,
     decide: (packet) => listener()?.packetSent?.(packet),
     hasTotalLoss: (from, to) => listener()?.hasTotalLoss?.(from, to) === true,
     onTraffic: (routes) => listener()?.traffic?.(routes),

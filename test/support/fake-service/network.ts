@@ -1,5 +1,5 @@
 import { createWireWatch } from '../../../src/features/clusters/supervision/wire-watch.js';
-import type { WireMessage } from '../../../src/features/clusters/traffic/conversation.js';
+import type { WireMessage } from '../../../src/features/simulators/network/wire.js';
 import type { TrafficExchange } from '../../../src/history/exchange.js';
 import { type DurationDistribution, sampleDuration } from '../../../src/hosts/node-api/duration.js';
 import type { PlannedFault } from '../../../src/run/faults/fault.js';

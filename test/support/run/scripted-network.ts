@@ -1,3 +1,4 @@
+import { KNOWN_PROTOCOLS } from '../../../src/features/clusters/capture/live-decoding.js';
 import { createStreamNetwork } from '../../../src/features/simulators/network/stream-network.js';
 import type { NetworkTap } from '../../../src/features/simulators/network/tap.js';
 import { createEventQueue } from '../../../src/hosts/sim/event-queue.js';
@@ -6,7 +7,15 @@ import { createEventQueue } from '../../../src/hosts/sim/event-queue.js';
 export function createScriptedNetwork(tap: NetworkTap, host = '10.0.0.2') {
   const { now, schedule, step } = createEventQueue();
   const layout = { addresses: { a: '10.0.0.1', b: '10.0.0.2' }, sharesLocalhost: true };
-  const network = createStreamNetwork({ seed: 1, now, schedule, layout, onTraffic() {}, tap });
+  const network = createStreamNetwork({
+    seed: 1,
+    protocols: KNOWN_PROTOCOLS,
+    now,
+    schedule,
+    layout,
+    onTraffic() {},
+    tap,
+  });
   const from = { host: host === '10.0.0.2' ? '10.0.0.1' : host, port: 40000 };
   const ids = { a: 0, b: 0 };
   network.attach('a', () => {});

@@ -1,3 +1,4 @@
+import { KNOWN_PROTOCOLS } from '../../../src/features/clusters/capture/live-decoding.js';
 import type { SocketInput, TcpTimeouts } from '../../../src/features/simulators/network/packets.js';
 import {
   createStreamNetwork,
@@ -15,7 +16,15 @@ export function setUp(options: Partial<StreamNetworkOptions> = {}) {
   const { now, schedule, step } = createEventQueue();
   const traffic: RouteTraffic[] = [];
   const onTraffic = (routes: RouteTraffic[]) => traffic.push(...routes);
-  const network = createStreamNetwork({ seed: 1, now, schedule, layout: { addresses }, onTraffic, ...options });
+  const network = createStreamNetwork({
+    seed: 1,
+    protocols: KNOWN_PROTOCOLS,
+    now,
+    schedule,
+    layout: { addresses },
+    onTraffic,
+    ...options,
+  });
   const inputs = { a: [] as SocketInput[], b: [] as SocketInput[] };
   function start(machine: 'a' | 'b'): void {
     network.attach(machine, (input) => {

@@ -1,33 +1,15 @@
 import type { TrafficExchange } from '../../../history/exchange.js';
-import type { MessageOutcome } from '../../../run/relay/message-outcome.js';
 import { truncateText } from '../../../support/format-text.js';
-import { createConversation, type WireMessage } from '../traffic/conversation.js';
+import type { LiveDecoder, WireMessage, WireProtocols } from '../../simulators/network/wire.js';
+import { createConversation } from '../traffic/conversation.js';
+import { matchesExchange } from '../traffic/protocols.js';
+import { createTurnReader } from '../traffic/turns.js';
 
-/**
- * Receives a decoded message when it is sent, and again when it has arrived. Returns what faults do to one that is being sent.
- * One that they hold waits for a call of `release`.
- */
-export type WireListener = (
-  message: WireMessage,
-  hasArrived: boolean,
-  release?: () => void,
-) => MessageOutcome | undefined;
-
-export interface WrittenMessage {
-  message: WireMessage;
-  /** The position in the write at which it ends. */
-  end: number;
-}
-
-/** Decodes one direction of a connection during the run. */
-export interface LiveDecoder {
-  /** Returns the messages that this write completes. */
-  write(bytes: Uint8Array): WrittenMessage[];
-  /** Returns the messages whose last byte is among the next `size` to arrive. */
-  arrive(size: number): WireMessage[];
-  /** Returns the request that the sender has begun but not completed, if its receiver could act on that part. */
-  findPartialRequest(): TrafficExchange | undefined;
-}
+export const KNOWN_PROTOCOLS: WireProtocols = {
+  createDecoders: createLiveDecoders,
+  createTurnReader,
+  matches: matchesExchange,
+};
 
 /** Returns the client's decoder and the server's. They do not mask the environment's secrets, which must not change a run. */
 export function createLiveDecoders(
@@ -74,28 +56,4 @@ export function createLiveDecoders(
       findPartialRequest: () => (partial?.from === sender ? partial : undefined),
     };
   });
-}
-
-/** Returns the requests whose replies begin in a write. */
-export function listAnsweredRequests(written: readonly WrittenMessage[]): TrafficExchange[] {
-  return written.flatMap(({ message }) => (message.isReply ? message.exchange : []));
-}
-
-/**
- * Passes the messages of one write to the faults, and yields what they do to each. `cutAt` is set if the rest of the write is never
- * sent: from a message that is dropped, or after one that has triggered a crash of its sender.
- */
-export function* decideWrite(
-  written: readonly WrittenMessage[],
-  decide: (message: WireMessage) => MessageOutcome | undefined,
-  hasCrashed: () => boolean,
-): Generator<Partial<MessageOutcome> & { cutAt: number | undefined }> {
-  let previousEnd = 0;
-  for (const { message, end } of written) {
-    if (hasCrashed()) return;
-    const outcome = decide(message);
-    yield { cutAt: outcome?.dropped ? previousEnd : hasCrashed() ? end : undefined, ...outcome };
-    // An answer to a NATS delivery is also a publication.
-    if (!message.isReply) previousEnd = end;
-  }
 }

@@ -9,9 +9,9 @@ import {
 } from '../../../run/faults/fault.js';
 import { bindNodes, NODES_SCHEMA, parseMemberList } from '../../../run/faults/node-list.js';
 import { createMachineActions, createMachineFault } from '../../simulators/native/machine-fault.js';
+import type { ReplyChoice } from '../../simulators/network/reply-choice.js';
 import { createOutsideFault, NO_CONNECTION } from './outside.js';
 import type { OutsideAction } from './outside-plan.js';
-import type { ReplyChoice } from './reply-choice.js';
 
 /** In `to` and `from`, this stands for all clients. Their connections belong to the adapter, so the network cannot distinguish them. */
 export const ALL_CLIENTS = 'clients';

@@ -1,7 +1,7 @@
 import type { FaultTargets } from '../../../run/faults/fault.js';
 import type { EndSlowFault } from '../../../run/relay/slow-faults.js';
+import type { ReplyChoice } from '../../simulators/network/reply-choice.js';
 import type { MemberFault } from '../adapter/api/members.js';
-import type { ReplyChoice } from './reply-choice.js';
 
 /** A scenario's `outside` section, merged with its system's and with the defaults filled in. */
 export interface OutsidePlan {

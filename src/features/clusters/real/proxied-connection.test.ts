@@ -1,6 +1,6 @@
 import type { MessageOutcome } from '../../../run/relay/message-outcome.js';
 import type { ReplyRule } from '../../simulators/network/reply-loss.js';
-import type { WireListener } from '../capture/live-decoding.js';
+import type { WireListener } from '../../simulators/network/wire.js';
 import { filterProxiedConnection } from './proxied-connection.js';
 
 const incr = (key: string) => `*2\r\n$4\r\nINCR\r\n$1\r\n${key}\r\n`;

@@ -3,9 +3,10 @@ import type { SocketAddress, TcpSegment } from '../../simulators/network/packets
 import { createPartialRequests, type PartialRequestPorts } from '../../simulators/network/partial-requests.js';
 import { createReplyWatch, type ReplyingMachine } from '../../simulators/network/reply-loss.js';
 import type { NetworkTap } from '../../simulators/network/tap.js';
-import { createTurnReader } from '../../simulators/network/turns.js';
-import { createLiveDecoders, decideWrite, listAnsweredRequests, type WireListener } from '../capture/live-decoding.js';
-import type { WireMessage } from '../traffic/conversation.js';
+import type { WireMessage } from '../../simulators/network/wire.js';
+import { decideWrite, listAnsweredRequests, type WireListener } from '../../simulators/network/wire.js';
+import { createLiveDecoders, KNOWN_PROTOCOLS } from '../capture/live-decoding.js';
+import { createTurnReader } from '../traffic/turns.js';
 import type { ConnectionFilter } from './tcp-proxy.js';
 
 /**
@@ -45,7 +46,10 @@ export function filterProxiedConnection(
   const turns = createTurnReader();
   const ends = [client, server].map((machine, i) => {
     const { name, crashes } = machine;
-    const replies = createReplyWatch(machine, [server, client][i].name, i === 0, turns, now);
+    const replies = createReplyWatch(machine, [server, client][i].name, i === 0, turns, {
+      now,
+      protocols: KNOWN_PROTOCOLS,
+    });
     const partials = createPartialRequests(decoders[i], observer);
     return { name, replies, partials, decoder: decoders[i], hasCrashed: () => machine.crashes !== crashes };
   });

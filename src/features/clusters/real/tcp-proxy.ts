@@ -12,8 +12,8 @@
 
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { isReplyChosen, REQUEST_TAIL_BYTES } from '../../simulators/network/reply-choice.js';
 import type { OutsideAction } from '../faults/outside-plan.js';
-import { isReplyChosen, REQUEST_TAIL_BYTES } from '../faults/reply-choice.js';
 
 /** Forwards TCP connections from a free loopback port, and applies `cut`, `stall` and `lose-reply` to them. */
 export interface TcpProxy {

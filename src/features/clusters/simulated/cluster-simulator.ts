@@ -16,6 +16,7 @@ import { listFailoverGroups } from '../adapter/api/failover.js';
 import type { Inspection, InspectionRequest } from '../adapter/api/inspection.js';
 import { assignMemberPorts, requestMemberPorts } from '../adapter/api/member-ports.js';
 import { type Cluster, MEMBER_EVENT_VARIABLES, type MembersPlan, mapMemberGroups } from '../adapter/api/members.js';
+import { KNOWN_PROTOCOLS } from '../capture/live-decoding.js';
 import { assembleCluster, listGroupHosts, listTerminalMembers, planMembers } from '../members/cluster-layout.js';
 import { createEventSplitter, findEmptyEventFiles } from '../members/event-files.js';
 import { createReplyLosses } from '../members/lost-replies.js';
@@ -136,7 +137,15 @@ export function createClusterSimulator(
   }
   const tap = joinTaps(options.tap, options.decodesTraffic ? followConnections : undefined);
   const simulator: MachineSimulator = createMachineSimulator(
-    { ...options, programs: { ...options.programs, ...programs }, layout, tap, powerLoss: false, keepsCache: true },
+    {
+      ...options,
+      programs: { ...options.programs, ...programs },
+      layout,
+      tap,
+      protocols: KNOWN_PROTOCOLS,
+      powerLoss: false,
+      keepsCache: true,
+    },
     {
       ...listener,
       started: (name, incarnation) => name in programs || failover.has(name) || listener.started(name, incarnation),

@@ -4,7 +4,7 @@ import type { DeliverySpec } from '../../../history/header.js';
 import { parseExactJson } from '../../../history/json/exact-json.js';
 import type { CapturedMessage } from '../../../history/member-messages.js';
 import { readNamedField } from '../../../history/rename.js';
-import type { WireMessage } from '../traffic/conversation.js';
+import type { WireMessage } from '../../simulators/network/wire.js';
 import { matchesSubject } from '../traffic/message-pattern.js';
 import { type NatsWireMessage, readNatsHeader } from '../traffic/nats/message.js';
 

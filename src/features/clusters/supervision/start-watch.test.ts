@@ -1,5 +1,5 @@
+import type { WireMessage } from '../../simulators/network/wire.js';
 import type { MembersPlan } from '../adapter/api/members.js';
-import type { WireMessage } from '../traffic/conversation.js';
 import { createStartWatch } from './start-watch.js';
 
 /** Returns after how many seconds n1 counts as started, if it sends these requests, one each second. */

@@ -1,9 +1,9 @@
 import type { TrafficExchange } from '../../../history/exchange.js';
 import { addIfAbsent, getOrCreate } from '../../../support/collections.js';
+import type { WireMessage } from '../../simulators/network/wire.js';
 import { type MembersPlan, memberTimeoutOf } from '../adapter/api/members.js';
 import { planMembers } from '../members/cluster-layout.js';
 import type { MemberHost } from '../members/member-host.js';
-import type { WireMessage } from '../traffic/conversation.js';
 import { isBlockingRead, protocolNamed } from '../traffic/protocols.js';
 import { createBurstCounter, PERIODIC_BURSTS } from './settling/work.js';
 

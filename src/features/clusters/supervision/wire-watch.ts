@@ -1,5 +1,5 @@
 import { addIfAbsent } from '../../../support/collections.js';
-import type { WireMessage } from '../traffic/conversation.js';
+import type { WireMessage } from '../../simulators/network/wire.js';
 
 /** Shows the members' decoded traffic to the trials of a run. */
 export interface WireWatch {

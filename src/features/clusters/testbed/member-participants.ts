@@ -4,7 +4,7 @@ import { type Participants, type RunParts, superviseNodes } from '../../../run/r
 import { isPhaseBefore } from '../../../run/runner/phase.js';
 import type { RunContext } from '../../../run/runner/run-context.js';
 import type { RoutePorts } from '../../simulators/network/routes.js';
-import type { WireListener } from '../capture/live-decoding.js';
+import type { WireListener } from '../../simulators/network/wire.js';
 import { findMemberFault } from '../faults/member-fault.js';
 import { type OutsideFaults, outsideTargetsOf } from '../faults/outside-plan.js';
 import { createRequestHolds } from '../faults/request-holds.js';

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { UsageError } from '../../../app/usage-error.js';
 import { isSystemCommand } from '../../../run/open-system.js';
 import type { PlannedCommand, ProgramEnvironment, TestbedSetup } from '../../../run/testbed-setup.js';
-import { nodesSetup } from '../../../run/testbed-setup.js';
+import { type HostTraits, nodesSetup, SIMULATED_NODES } from '../../../run/testbed-setup.js';
 import { documentOf } from '../../../scenario/overrides.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { addIfAbsent } from '../../../support/collections.js';
@@ -11,7 +11,7 @@ import { listProgramSources } from '../../../support/program-sources.js';
 import { whyNoSimulator } from '../../simulators/native/availability.js';
 import { findNativeLink } from '../../simulators/native/build.js';
 import type { MembersPlan } from '../adapter/api/members.js';
-import { listMemberGroups } from '../adapter/api/members.js';
+import { clusterOf, listMemberGroups } from '../adapter/api/members.js';
 import { membersOf } from '../members/section.js';
 import { outsideOf } from '../outside/section.js';
 import { ensureMembersRunnable } from '../setup/member-setup.js';
@@ -21,7 +21,24 @@ import { adviseJvmFlags } from '../simulated/jvm-advice.js';
 import { findTemplateInputs } from '../simulated/member-inputs.js';
 
 /** An outside system without `members` has ordinary nodes. */
+const REAL_SERVERS: HostTraits = {
+  repeatsRuns: false,
+  showsMessages: false,
+  hasCostlyRuns: true,
+  faultHost: 'realMembers',
+};
+
+const SIMULATED_SERVERS: HostTraits = {
+  repeatsRuns: true,
+  showsMessages: false,
+  hasCostlyRuns: true,
+  faultHost: 'simulatedMembers',
+};
+
 export const membersSetup: TestbedSetup = {
+  // Members are simulated only on request.
+  describeSearchHost: (system, wantsSimulation) =>
+    clusterOf(system) === undefined ? SIMULATED_NODES : wantsSimulation ? SIMULATED_SERVERS : REAL_SERVERS,
   listLaunchedNodes: (scenario) => (membersOf(scenario) ? [] : scenario.nodes),
   requiredLauncher: (scenario) => membersOf(scenario) && 'native',
   whyNotSimulable: whyNoSimulator,

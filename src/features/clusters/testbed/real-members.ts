@@ -3,8 +3,8 @@ import { ATTACHED_NODES, type AttachedTestbed, type AttachTestbed, type Testbed 
 import type { Scenario } from '../../../scenario/scenario.js';
 import { inheritForMember } from '../../../support/inherited-variables.js';
 import { joinTaps, type NetworkTap } from '../../simulators/network/tap.js';
+import type { WireListener } from '../../simulators/network/wire.js';
 import { clusterOf } from '../adapter/api/members.js';
-import type { WireListener } from '../capture/live-decoding.js';
 import { mayLoseRequests } from '../capture/run-tap.js';
 import type { OutsideSystem } from '../outside/outside-system.js';
 import { withOutsideSystem } from '../outside/scenario.js';

@@ -3,7 +3,7 @@ import { type ChannelConditions, createChannelConditions } from '../../../run/re
 import { combineDecisions } from '../../../run/relay/message-outcome.js';
 import type { Relay } from '../../../run/relay/relay.js';
 import type { RoutePorts } from '../../simulators/network/routes.js';
-import type { WireListener } from '../capture/live-decoding.js';
+import type { WireListener } from '../../simulators/network/wire.js';
 import { matchesExchange } from '../traffic/protocols.js';
 
 /** Applies a scenario's `network` and its message faults to the packets between members. */

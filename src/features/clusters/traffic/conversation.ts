@@ -1,4 +1,5 @@
 import type { TrafficExchange, TrafficProtocol } from '../../../history/exchange.js';
+import type { WireMessage } from '../../simulators/network/wire.js';
 import { createByteStream, type Parsing, UndecodableError } from './byte-stream.js';
 import {
   type ConnectionSide,
@@ -33,22 +34,13 @@ export interface ConversationOptions {
   onMessage?(message: WireMessage): void;
 }
 
-/** A whole request or one-way message, or else the start of a reply. */
-export interface WireMessage {
-  from: string;
-  to: string;
-  connection: number;
-  /** How many bytes the sender has written to the connection up to here. */
-  offset: number;
-  /** The exchange that it begins or answers. */
-  exchange: TrafficExchange;
-  isReply: boolean;
-  /** Whether its sender has opened the connection. */
-  isFromClient?: boolean;
-  /** Set once for each publication and delivery of NATS. It is not masked. */
-  nats?: NatsWireMessage | undefined;
-  /** Set for each reply of Redis. It is not masked either. */
-  redis?: RedisWireCall | undefined;
+declare module '../../simulators/network/wire.js' {
+  interface WireMessage {
+    /** Set once for each publication and delivery of NATS. It is not masked. */
+    nats?: NatsWireMessage | undefined;
+    /** Set for each reply of Redis. It is not masked either. */
+    redis?: RedisWireCall | undefined;
+  }
 }
 
 const MAX_LINE_LENGTH = 400;

@@ -1,8 +1,8 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/exchange.js';
 import { ALL_CLIENTS } from '../../clusters/faults/lose-reply.js';
-import type { WireMessage } from '../../clusters/traffic/conversation.js';
 import { matchesExchange } from '../../clusters/traffic/protocols.js';
+import type { WireMessage } from '../../simulators/network/wire.js';
 import { type CausedExchange, outlineExchange, type TracedTraffic } from './caused-exchanges.js';
 
 /**

@@ -1,11 +1,3 @@
-import {
-  createLiveDecoders,
-  decideWrite,
-  type LiveDecoder,
-  listAnsweredRequests,
-  type WireListener,
-} from '../../clusters/capture/live-decoding.js';
-import type { WireMessage } from '../../clusters/traffic/conversation.js';
 import type { ConnectionEnd, MachineKernel } from './kernel.js';
 import type { ConnectSegment, TcpSegment } from './packets.js';
 import { createPartialRequests, type PartialRequestPorts } from './partial-requests.js';
@@ -16,13 +8,15 @@ import type { NetworkTap, TappedEnd } from './tap.js';
 import { createTcpTimers, FIRST_SYN_DELAY, type TcpTimers } from './tcp-timers.js';
 import type { PortHolder } from './time-wait.js';
 import type { TrafficMeter } from './traffic-meter.js';
-import { createTurnReader, type TurnReader } from './turns.js';
+import type { WireMessage, WireProtocols } from './wire.js';
+import { decideWrite, type LiveDecoder, listAnsweredRequests, type TurnReader, type WireListener } from './wire.js';
 
 export interface ConnectionPorts
   extends RetransmissionPorts,
     Pick<SegmentQueuePorts, 'awaitChange'>,
     Pick<PartialRequestPorts, 'mayLoseRequests'> {
   meter: TrafficMeter;
+  protocols: WireProtocols;
   tap: NetworkTap | undefined;
   onMessage: WireListener | undefined;
   nextConnection(): number;
@@ -40,8 +34,10 @@ export function createTcpConnection(
 ): ConnectionEnd {
   const connection = ports.nextConnection();
   const decoders =
-    ports.onMessage && client !== server ? createLiveDecoders(connection, client.name, server.name, ports) : [];
-  const turns = createTurnReader();
+    ports.onMessage && client !== server
+      ? ports.protocols.createDecoders(connection, client.name, server.name, ports)
+      : [];
+  const turns = ports.protocols.createTurnReader();
   const near: TcpEnd = createTcpEnd(
     client,
     server,
@@ -94,7 +90,7 @@ function createTcpEnd(
   let holder: PortHolder | undefined;
   let syn: ConnectSegment;
   let synRetries = 0;
-  const replies = createReplyWatch(kernel, remote.name, identity.isClient, turns, now);
+  const replies = createReplyWatch(kernel, remote.name, identity.isClient, turns, ports);
   const partials = createPartialRequests(decoder, ports);
   /** Set once a fault has discarded data, after which only a reset can follow. */
   let hasLostData = false;

@@ -1,6 +1,6 @@
 import type { HostListener } from '../../../hosts/host.js';
-import type { WireListener } from '../../clusters/capture/live-decoding.js';
 import type { RoutePorts } from './routes.js';
+import type { WireListener } from './wire.js';
 
 /** The listener of a host whose machines can reach each other. */
 export interface NetworkListener extends HostListener {

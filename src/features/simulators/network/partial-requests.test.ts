@@ -3,9 +3,9 @@
 import { setUpConnected } from '../../../../test/support/run/two-machines.js';
 import type { TrafficExchange } from '../../../history/exchange.js';
 import { createEventQueue } from '../../../hosts/sim/event-queue.js';
-import type { WireListener } from '../../clusters/capture/live-decoding.js';
 import { filterProxiedConnection } from '../../clusters/real/proxied-connection.js';
 import type { ReplyRule } from './reply-loss.js';
+import type { WireListener } from './wire.js';
 
 /** What the client writes, a pause in ms, or what the server writes. */
 type Line = string | number | { reply: string };

@@ -7,8 +7,7 @@
 
 import type { TrafficExchange } from '../../../history/exchange.js';
 import type { Timer } from '../../../hosts/node-api/program.js';
-import type { LiveDecoder, WrittenMessage } from '../../clusters/capture/live-decoding.js';
-import type { WireMessage } from '../../clusters/traffic/conversation.js';
+import type { LiveDecoder, WireMessage, WrittenMessage } from './wire.js';
 
 /** In ns. */
 const MAX_PAUSE = 50e6;

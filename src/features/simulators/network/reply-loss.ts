@@ -1,3 +1,4 @@
+import type { WireProtocols } from './wire.js';
 /**
  * Chooses the replies that `lose-reply` discards. A rule with a `message` counts the decoded replies to such requests. Any other
  * counts turns: a request is what has arrived on a connection since the machine last sent something there, and its reply is what
@@ -9,10 +10,9 @@
 import type { TrafficExchange } from '../../../history/exchange.js';
 import type { LostReply } from '../../../history/lost-replies.js';
 import { combineDecisions, type MessageOutcome } from '../../../run/relay/message-outcome.js';
-import { isReplyChosen, REQUEST_TAIL_BYTES, type ReplyChoice } from '../../clusters/faults/reply-choice.js';
-import type { WireMessage } from '../../clusters/traffic/conversation.js';
-import { matchesExchange } from '../../clusters/traffic/protocols.js';
-import { readTurnHead, TURN_HEAD_BYTES, type TurnReader } from './turns.js';
+import { isReplyChosen, REQUEST_TAIL_BYTES, type ReplyChoice } from './reply-choice.js';
+import type { WireMessage } from './wire.js';
+import { readTurnHead, TURN_HEAD_BYTES, type TurnReader } from './wire.js';
 
 /** An active `lose-reply` or `lose-request` on one machine. */
 export interface ReplyRule extends ReplyChoice {
@@ -56,20 +56,20 @@ interface PendingRequest {
 const VERB =
   /(?<![A-Za-z])(?:GET|POST|PUT|PATCH|DELETE|BEGIN|SELECT|INSERT|UPDATE|COMMIT|ROLLBACK|begin|commit|EXEC|H?PUB|H?MSG)(?![A-Za-z])/;
 
-function selectsExchange({ message, after = '' }: ReplyRule, exchange: TrafficExchange): boolean {
-  const isNamed = message === undefined ? exchange.role !== 'housekeeping' : matchesExchange(message, exchange);
-  return isNamed && `${exchange.request}\n${exchange.details ?? ''}`.includes(after);
-}
-
 /** Follows the requests that arrive at one end of a connection. `isOutgoing` is true if its machine has connected. */
 export function createReplyWatch(
   kernel: ReplyingMachine,
   peer: string,
   isOutgoing: boolean,
   turns: TurnReader,
-  now: () => number,
+  { now, protocols }: { now(): number; protocols: WireProtocols },
 ): ReplyWatch {
   let request: PendingRequest | undefined;
+
+  function selectsExchange({ message, after = '' }: ReplyRule, exchange: TrafficExchange): boolean {
+    const isNamed = message === undefined ? exchange.role !== 'housekeeping' : protocols.matches(message, exchange);
+    return isNamed && `${exchange.request}\n${exchange.details ?? ''}`.includes(after);
+  }
 
   /** What a server sends to its own database follows a result, but is no reply. A worker has only such connections. */
   function appliesTo({ peers, spares, message }: ReplyRule): boolean {

@@ -1,3 +1,4 @@
+import { NO_PROTOCOLS, type WireProtocols } from './wire.js';
 /**
  * TCP and UDP between simulated machines.
  *
@@ -9,8 +10,6 @@
 
 import type { RouteTraffic } from '../../../history/traffic-events.js';
 import { addIfAbsent } from '../../../support/collections.js';
-import type { MemberChannel } from '../../clusters/adapter/api/members.js';
-import type { WireListener } from '../../clusters/capture/live-decoding.js';
 import { type ConnectionPorts, createTcpConnection } from './connection.js';
 import { createDatagramTransport } from './datagram-transport.js';
 import { createDeadEndLog, type DeadEnd } from './dead-ends.js';
@@ -29,11 +28,15 @@ import { createMachineRoute, type MachineRoute, RETRANSMISSION_TIME, type RouteP
 import type { NetworkTap } from './tap.js';
 import type { PortHolder } from './time-wait.js';
 import { createTrafficMeter } from './traffic-meter.js';
+import type { WireListener } from './wire.js';
+
+type MachineChannel = readonly [from: string, to: string];
 
 export interface StreamNetworkOptions extends RoutePorts {
   layout: NetworkLayout;
   onTraffic(routes: RouteTraffic[]): void;
   tap?: NetworkTap | undefined;
+  protocols?: WireProtocols | undefined;
   /** Connections are decoded during the run only if this is set. */
   onMessage?: WireListener | undefined;
   /** See partial-requests.ts. */
@@ -51,8 +54,8 @@ export interface StreamNetwork {
   /** Disconnects a program that has ended. After a power loss, the machine is silent until the next `attach`. */
   detach(machine: string, losesPower: boolean): void;
   /** Cuts exactly these channels, and restores all others. */
-  cut(channels: readonly MemberChannel[]): void;
-  listCuts(): MemberChannel[];
+  cut(channels: readonly MachineChannel[]): void;
+  listCuts(): MachineChannel[];
   /** Adds a machine that shares the address of `host`, and whose `localhost` leads there. Its connections are neither captured nor decoded. */
   addGuest(machine: string, host: string): void;
   /** Resets a machine's connections to those of `peers` that are other machines. The data in flight is lost. */
@@ -64,7 +67,7 @@ export interface StreamNetwork {
   /** Makes new connections to a floating address reach this machine. */
   moveAddress(address: string, machine: string): void;
   /** Returns how many packets have been stopped on these channels since the start of the run. */
-  countHits(channels: readonly MemberChannel[]): number;
+  countHits(channels: readonly MachineChannel[]): number;
   /** Splits the data between a machine and the others with this probability, or ends that. The highest probability applies. */
   split(machine: string, probability: number, isActive: boolean): void;
   /** Returns how often data from or to these machines has been split since the start of the run. */
@@ -108,6 +111,7 @@ export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwor
     routeOf,
     isBlocked,
     meter,
+    protocols: options.protocols ?? NO_PROTOCOLS,
     tap,
     onMessage: options.onMessage,
     mayLoseRequests: options.mayLoseRequests,

@@ -1,6 +1,6 @@
 import { ADAPTER_NAME } from '../../../../history/event.js';
 import { parseDuration } from '../../../../hosts/node-api/duration.js';
-import type { WireMessage } from '../../traffic/conversation.js';
+import type { WireMessage } from '../../../simulators/network/wire.js';
 import { generalizeSubject, matchesSubject } from '../../traffic/message-pattern.js';
 import type { NatsWireMessage, StreamDelivery } from '../../traffic/nats/message.js';
 import type { OpenWork, WorkContext } from './work.js';

@@ -1,6 +1,6 @@
 import { ADAPTER_NAME } from '../../../../history/event.js';
 import { getOrCreate } from '../../../../support/collections.js';
-import type { WireMessage } from '../../traffic/conversation.js';
+import type { WireMessage } from '../../../simulators/network/wire.js';
 import { generalizeSubject, matchesSubject } from '../../traffic/message-pattern.js';
 import { type NatsWireMessage, parseAckSubject } from '../../traffic/nats/message.js';
 import { readJetStreamCall } from '../../traffic/nats/text.js';

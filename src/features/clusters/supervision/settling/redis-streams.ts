@@ -1,6 +1,6 @@
 import { ADAPTER_NAME } from '../../../../history/event.js';
 import { getOrCreate } from '../../../../support/collections.js';
-import type { WireMessage } from '../../traffic/conversation.js';
+import type { WireMessage } from '../../../simulators/network/wire.js';
 import type { RespValue } from '../../traffic/redis/call.js';
 import { isRespError } from '../../traffic/redis/resp.js';
 import type { OpenWork, WorkContext } from './work.js';

@@ -1,5 +1,5 @@
 import { ADAPTER_NAME } from '../../../../history/event.js';
-import type { WireMessage } from '../../traffic/conversation.js';
+import type { WireMessage } from '../../../simulators/network/wire.js';
 import { rememberLatest } from '../../traffic/decoder.js';
 import { createJetStreamBacklog } from './jetstream.js';
 import { createOpenExchanges } from './open-exchanges.js';

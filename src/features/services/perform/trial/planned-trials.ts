@@ -1,5 +1,5 @@
 import type { TrialRequest } from '../../../../history/trial-events.js';
-import type { WireMessage } from '../../../clusters/traffic/conversation.js';
+import type { WireMessage } from '../../../simulators/network/wire.js';
 import { isAdapterRequest, listTablesReadSkippingLocks, wereSentInTurn } from '../../model/conflicts.js';
 import { STEP_NOT_REACHED } from '../../model/trials.js';
 import { settleAfterFault } from './fault-recovery.js';

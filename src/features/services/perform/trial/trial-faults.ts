@@ -3,7 +3,7 @@ import { formatScenarioDuration } from '../../../../hosts/node-api/duration.js';
 import type { PlannedFault } from '../../../../run/faults/fault.js';
 import { FAULTS } from '../../../../run/faults/registry.js';
 import { ALL_CLIENTS } from '../../../clusters/faults/lose-reply.js';
-import type { WireMessage } from '../../../clusters/traffic/conversation.js';
+import type { WireMessage } from '../../../simulators/network/wire.js';
 import type { StepMatcher } from '../../model/step-address.js';
 import { serviceWaitsOf } from '../../waits.js';
 

@@ -1,6 +1,6 @@
 import { ADAPTER_NAME } from '../../../../history/event.js';
 import type { TrafficExchange } from '../../../../history/exchange.js';
-import type { WireMessage } from '../../../clusters/traffic/conversation.js';
+import type { WireMessage } from '../../../simulators/network/wire.js';
 import type { MemberRunPorts } from './member-run-ports.js';
 
 /**

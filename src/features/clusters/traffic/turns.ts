@@ -3,17 +3,8 @@
  * a `lose-reply` may begin at any time, so it reads only the first bytes of a write and the headers of frames.
  */
 
-import { HTTP2_PREFACE, recognizeProtocol, WIRE_PROTOCOLS } from '../../clusters/traffic/protocols.js';
-
-/** `isClient` names the sender. */
-export interface TurnReader {
-  /** Returns false for a write that is no part of a request or of its final reply. */
-  write(isClient: boolean, bytes: Uint8Array): boolean;
-  /** Returns the same for the next `size` bytes to arrive. */
-  arrive(isClient: boolean, size: number): boolean;
-  /** Whether a request or reply with this head belongs to a login. Losing that would keep the requester from getting any further. */
-  isLogin(head: string): boolean;
-}
+import { readTurnHead, type TurnReader } from '../../simulators/network/wire.js';
+import { HTTP2_PREFACE, recognizeProtocol, WIRE_PROTOCOLS } from './protocols.js';
 
 const compileStart = (pattern: string) => new RegExp(`^(${pattern})`, 's');
 const LOGINS = new Map(WIRE_PROTOCOLS.flatMap(({ name, login }) => (login ? [[name, compileStart(login)]] : [])));
@@ -21,11 +12,6 @@ const INTERIM_RESPONSE = compileStart('HTTP/1\\.1 10[023]');
 const CLIENT_HELLO = compileStart('\\x16\\x03...\\x01');
 /** PostgreSQL, MySQL and NATS switch to TLS within this many writes. */
 const NEGOTIATION_WRITES = 5;
-export const TURN_HEAD_BYTES = 64;
-
-export function readTurnHead({ buffer, byteOffset, length }: Uint8Array): string {
-  return Buffer.from(buffer, byteOffset, length).toString('latin1', 0, TURN_HEAD_BYTES);
-}
 
 export function createTurnReader(): TurnReader {
   let protocol = 'tcp';
