@@ -192,8 +192,9 @@ function listReservedNames(names: KnownNames, registries: CompleteRegistries): s
   ].flat();
 }
 
+/** A later feature may rule out the key of an earlier one, which then reports no errors of its own. So the last goes first. */
 function resolvePlans(document: ScenarioDocument, sections: readonly Section[], known: SectionContext) {
-  const plans = sections.map((section) => [section.name, section.resolve(document, known)] as const);
+  const plans = sections.toReversed().map((section) => [section.name, section.resolve(document, known)] as const);
   return Object.fromEntries(plans.filter(([, plan]) => plan !== undefined));
 }
 
