@@ -1,6 +1,7 @@
 import type { System } from '../../banks/system/system.js';
 import { isOperatorKind } from '../../history/fault-kinds.js';
 import { BUSIEST, FOLLOWER } from '../../run/faults/dynamic-targets.js';
+import type { MessagePattern } from '../../run/faults/fault.js';
 import {
   type Fault,
   FaultError,
@@ -16,7 +17,7 @@ import { FAULT_TIMING_SCHEMAS } from '../schema/faults.js';
 import type { FieldPath } from '../validate/field-error.js';
 import { suggestionField } from '../validate/unknown-name.js';
 import { resolveDuration, resolvePositiveDuration, resolveSpan } from './durations.js';
-import { type KnownNames } from './known-names.js';
+import type { KnownNames } from './known-names.js';
 import { resolveMessagePattern, resolveStepTrigger, resolveTrigger, resolveTriggerPattern } from './triggers.js';
 
 type RawMap = Record<string, unknown>;
@@ -100,9 +101,11 @@ function resolveFault(
   const lasts = entry.for === undefined ? undefined : resolvePositiveDuration(document, [...path, 'for'], entry.for);
   const holdsTrigger = fault.selectsRequests === 'when';
   if (!holdsTrigger) checkScope(document, fault, entry, path);
-  const resolveOnly = fault.selectsRequests === 'only' ? names.requests?.resolve : resolveMessagePattern;
+  // Where no requests are decoded, the fault itself rejects the pattern, and names the alternative.
+  const resolveRequests = names.requests?.resolve ?? ((): MessagePattern => ({ message: Object(entry.only).message }));
+  const resolveOnly = fault.selectsRequests === 'only' ? resolveRequests : resolveMessagePattern;
   const only =
-    entry.only === undefined ? undefined : resolveOnly?.(document, names, entry.only as RawMap, [...path, 'only']);
+    entry.only === undefined ? undefined : resolveOnly(document, names, entry.only as RawMap, [...path, 'only']);
   const until =
     entry.until === undefined
       ? undefined
