@@ -14,7 +14,7 @@ import { formatRepositoryPath, matchRepositoryPaths, type Repository, revealEnvR
 import { LISTENING_PORT, type PlannedService } from './services.js';
 import { convertStartCommand } from './start-command.js';
 import { listInitScripts } from './store-group.js';
-import type { SystemSection } from './system-text.js';
+import type { SystemTextSection } from './system-text.js';
 import { chooseMemberCount, WORKER_VARIABLE } from './workers.js';
 
 export interface Conversion extends ReturnType<typeof createAddressWriter> {
@@ -44,7 +44,7 @@ const USUAL_MIGRATIONS = {
 };
 const EXPORTED_VARIABLES = ['DATABASE_URL', 'REDIS_URL', 'NATS_URL'];
 
-export function writeApplication(conversion: Conversion, { service, group }: AddressTarget): SystemSection {
+export function writeApplication(conversion: Conversion, { service, group }: AddressTarget): SystemTextSection {
   const { repository, services, writeCommand, writeVariables } = conversion;
   const { start, fileVariables, health, restart = 'no', stopSignal = '' } = service;
   // A worker often has the EXPOSE of a server. Touchstone would wait for it to listen.

@@ -18,7 +18,7 @@ import {
   sortByDependencies,
 } from './services.js';
 import { findStoreLogin, writeStoreGroup } from './store-group.js';
-import { formatSystemSection, type SystemSection } from './system-text.js';
+import { formatSystemSection, type SystemTextSection } from './system-text.js';
 
 const MAX_GROUP_NAME = 29;
 
@@ -65,7 +65,7 @@ export function convertCompose(
     services.some(({ start }) => /\bcelery /.test(start.serve ?? '')) &&
     services.some(({ store }) => store?.use === 'redis');
   const override = files[0]!.replace(/\.ya?ml$/, '.override$&');
-  const document: SystemSection = {
+  const document: SystemTextSection = {
     comments: [
       `Written by "touchstone init --compose" from ${files.map((file) => relative(repository.folder, file)).join(' and ')}.`,
       ...services.flatMap(({ name, reason }) => (reason ? `Left out: ${name}, which is ${reason}.` : [])),
@@ -101,7 +101,7 @@ function writeMembers(
   targets: AddressTarget[],
   entry: PlannedService | undefined,
   fileTodos: string[],
-): SystemSection {
+): SystemTextSection {
   const { repository, services } = conversion;
   const main = targets.find(({ service }) => service === entry);
   const jobs = services.filter(({ role }) => role === 'job');

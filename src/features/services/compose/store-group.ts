@@ -8,11 +8,11 @@ import { MYSQL_ROOT_PASSWORDS, nameImage } from './images.js';
 import { formatRepositoryPath, type Repository, revealEnvReferences } from './repository.js';
 import { convertServerSettings } from './server-settings.js';
 import type { PlannedService } from './services.js';
-import type { SystemSection } from './system-text.js';
+import type { SystemTextSection } from './system-text.js';
 
 const INIT_FOLDER = '/docker-entrypoint-initdb.d';
 
-export function writeStoreGroup(repository: Repository, { service, group, login }: AddressTarget): SystemSection {
+export function writeStoreGroup(repository: Repository, { service, group, login }: AddressTarget): SystemTextSection {
   const { store, container, variables, port } = service;
   const { schema, inline, todos } = convertInitScripts(repository, service);
   const settings = convertServerSettings(repository, service);

@@ -2,7 +2,7 @@ import { dump } from 'js-yaml';
 import { isPlainMap } from '../../../scenario/system-file/source.js';
 
 /** A map of a system file. Keys without a value are left out. */
-export interface SystemSection {
+export interface SystemTextSection {
   comments?: string[];
   /** Each becomes a marked line, which keeps the file from loading. */
   todos?: string[];
@@ -12,7 +12,7 @@ export interface SystemSection {
 const MAX_FLOW_LENGTH = 60;
 
 /** Returns lines of YAML. */
-export function formatSystemSection(section: SystemSection): string[] {
+export function formatSystemSection(section: SystemTextSection): string[] {
   return Object.entries(section).flatMap(([key, value]) => {
     // A group or a variable may have one of these names too, but is no list.
     if (key === 'comments' && Array.isArray(value)) return value.map((text) => `# ${text.replace(/\p{Cc}/gu, ' ')}`);
