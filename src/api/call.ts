@@ -6,9 +6,9 @@ import { parseOptions, type RunRequest } from '../app/options/run-request.js';
 import { resolveScenarioFiles } from '../app/scenario-files.js';
 import { UsageError } from '../app/usage-error.js';
 import type { System } from '../banks/system/system.js';
-import { discardPooledProcesses } from '../features/simulators/lockstep/pool.js';
 import type { History } from '../history/history.js';
 import type { Report } from '../report/report.js';
+import { discardLaunchedProcesses } from '../run/launcher.js';
 import { openScenario, SCENARIO_CONTEXT } from '../run/open-scenario.js';
 import { isBuiltInSystem, openSystemFile } from '../run/open-system.js';
 import { parseScenario } from '../scenario/parse.js';
@@ -59,7 +59,7 @@ export async function performCall<Options extends CommonOptions, T>(
     throw trimUserErrorStack(error, apiFunction, describeInstalledExamples(given));
   } finally {
     // Processes are not kept for the next call, because the caller may change the node's code before then.
-    discardPooledProcesses();
+    discardLaunchedProcesses();
   }
 }
 

@@ -58,7 +58,8 @@ export async function runScenario(
     if (recorded !== undefined) withErrorPath(path, () => writeFileSync(path, recorded.history));
     const place = { run, folder, afterVerdict: (cleanup: RunCleanup) => cleanups.push(cleanup) };
     const outcome =
-      recorded?.outcome ?? (await performRun(scenario, { ...options, ...evidence.options }, control, place));
+      recorded?.outcome ??
+      (await RUN_ON_HOST[options.host.kind](scenario, { ...options, ...evidence.options }, control, place));
     writeNodeOutput(folder, outcome.output, testbed);
     const checked = recorded?.checked;
     if (checked !== undefined) return { ...base, history: path, ...outcome, ...checked };
@@ -97,15 +98,16 @@ interface RunPlace extends Pick<RealTimeOptions, 'folder' | 'afterVerdict'> {
   run: string;
 }
 
-/** Runs a scenario without checking it. Throws RunNotStartedError or NotSimulableError. */
-export function performRun(
+/** Each runs a scenario without checking it. They throw RunNotStartedError or NotSimulableError. */
+export const RUN_ON_HOST = { sim: runSimulated, nats: runInRealTime };
+
+function runInRealTime(
   scenario: Scenario,
   options: ScenarioRunOptions,
   control: RunControl,
   { run, folder, afterVerdict }: RunPlace,
 ): Promise<RunOutcome> {
   const path = join(folder, HISTORY_FILE);
-  if (options.host.kind === 'sim') return runSimulated(scenario, path, options, control);
   return testbedOf(scenario).withRealTime(scenario, { ...options, folder, afterVerdict }, (attach) =>
     withBroker(scenario, run, options, (broker) =>
       runProcesses(scenario, { run, folder, path, attach, broker }, options, control),
@@ -129,10 +131,11 @@ function rejectUnsupportedFaults(scenario: Scenario, host: ScenarioRunOptions['h
 
 async function runSimulated(
   scenario: Scenario,
-  path: string,
   options: ScenarioRunOptions,
   { driver, wrapRecorder = (recorder) => recorder, onStart, whileIdle }: RunControl,
+  { folder }: RunPlace,
 ): Promise<RunOutcome> {
+  const path = join(folder, HISTORY_FILE);
   const { onProgress, signal } = options;
   const sink = fileSink(path);
   try {

@@ -13,7 +13,7 @@ import type { RunRequest } from '../options/run-request.js';
 export interface Performer {
   name: string;
   appliesTo(run: Pick<PendingRun, 'scenario' | 'hooks'> & { isSimulated: boolean }): boolean;
-  perform?(run: PendingRun, usual: (run: PendingRun) => Promise<PerformedRun>): Promise<PerformedRun>;
+  perform?(run: PendingRun, usual: PerformRun): Promise<PerformedRun>;
   /** May run the scenario or others again, and returns the run to report. */
   confirm?(run: PendingRun, performed: PerformedRun, usual: ConfirmRun): Promise<PerformedRun>;
   /** Set if it starts workers of its own, so that the run must not be hosted. */
@@ -22,6 +22,7 @@ export interface Performer {
   close?(): Promise<void>;
 }
 
+export type PerformRun = (run: PendingRun) => Promise<PerformedRun>;
 export type ConfirmRun = (run: PendingRun, performed: PerformedRun) => Promise<PerformedRun>;
 
 export interface PendingRun {
@@ -81,10 +82,7 @@ export function listPerformers(run: Parameters<Performer['appliesTo']>[0]): Perf
 }
 
 /** Calls `plain` within the performers that apply to the run, and has them confirm its result. */
-export async function withPerformers(
-  run: PendingRun,
-  plain: (run: PendingRun) => Promise<PerformedRun>,
-): Promise<PerformedRun> {
+export async function withPerformers(run: PendingRun, plain: PerformRun): Promise<PerformedRun> {
   let performAll = plain;
   let confirmAll: ConfirmRun = async (_run, performed) => performed;
   for (const { perform, confirm } of listPerformers({ ...run, isSimulated: run.options.host.kind === 'sim' })) {

@@ -5,14 +5,12 @@ import { HistoryError } from '../../history/io/errors.js';
 import { escapeTerminal, stringifySafely } from '../../report/escape.js';
 import { runToJson } from '../../report/json.js';
 import type { Report } from '../../report/report.js';
-import { launcherOf, tryLaunchers } from '../../run/launcher.js';
+import { launcherOf } from '../../run/launcher.js';
 import type { RunResult } from '../../run/result.js';
 import { runScenario } from '../../run/run.js';
 import type { ScenarioRunOptions } from '../../run/run-options.js';
 import type { RunProgress } from '../../run/runner/progress.js';
 import { hasUserPrograms } from '../../run/user-programs.js';
-import { withSimulator } from '../../scenario/overrides.js';
-import type { SimulatorChoice } from '../../scenario/simulator-choice.js';
 import { withErrorPath } from '../../support/error-path.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { publishWork } from '../../support/work-channel.js';
@@ -21,9 +19,7 @@ import { asPathArgument } from '../options/command-line.js';
 import { checkOverridesOf, formatOptions, parseOptions, type RunRequest } from '../options/run-request.js';
 import { createOutputDirectory } from '../reports/output-paths.js';
 import { describeHostChoice, type HostChoice, hostChoiceFlags, noteRealTimeRun } from './host-choice.js';
-import { createProgramPreparer } from './launcher-fallback.js';
-import type { PendingRun, PerformedRun, RunHooks } from './performer.js';
-import { withPerformers } from './performer.js';
+import { type PerformedRun, type RunHooks, withPerformers } from './performer.js';
 import type { PlannedRun } from './plan-runs.js';
 import { buildRunReport } from './run-report.js';
 
@@ -66,7 +62,12 @@ export async function runAndReport(
       };
       if (hostChoice.kind === 'sim') onProgress('starting');
       publishWork({ stage: 'other' });
-      const performed = await withPerformers({ scenario, options, request, context, hooks }, runWithAnyLauncher);
+      const performed = await withPerformers({ scenario, options, request, context, hooks }, async (run) => {
+        const recorded = run.hooks.recorded?.();
+        const result = await runScenario(run.scenario, { ...run.options, recorded });
+        const isConfirmed = hooks.isConfirmed === true || result.isExcerpt === true;
+        return { result, options: run.options, isConfirmed, recordedSeconds: recorded?.seconds ?? 0 };
+      });
       const { result, isConfirmed } = performed;
       const seconds = (performance.now() - startedAt) / 1000 + performed.recordedSeconds;
       const report = reportRun(result, { hostChoice, again, seconds, ...performed }, request, context, hooks);
@@ -78,20 +79,6 @@ export async function runAndReport(
   } finally {
     progress.clear();
   }
-}
-
-/** If a launcher refuses a program, here or on a worker, repeats the run here with the next one. */
-function runWithAnyLauncher({ scenario, options, context, hooks }: PendingRun): Promise<PerformedRun> {
-  async function attempt(next?: SimulatorChoice): Promise<PerformedRun> {
-    const recorded = next ? undefined : hooks.recorded?.();
-    const chosen = next
-      ? createProgramPreparer(context.onNotice)(withSimulator(scenario, next), options.host)
-      : scenario;
-    const result = await runScenario(chosen, { ...options, recorded });
-    const isConfirmed = hooks.isConfirmed === true || result.isExcerpt === true;
-    return { result, options, isConfirmed, recordedSeconds: recorded?.seconds ?? 0 };
-  }
-  return tryLaunchers(scenario, attempt, context.onNotice);
 }
 
 interface RunCircumstances extends Pick<PerformedRun, 'amendReport'> {

@@ -6,7 +6,7 @@ import type { History } from '../../../history/history.js';
 import type { Report } from '../../../report/report.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { yieldToEventLoop } from '../../../support/real-timers.js';
-import { announceConfirmation } from '../../simulators/native/confirm-run.js';
+import { announceConfirmation } from '../../simulators/performer.js';
 import type { Exploration, ExploreOptions } from '../explore/exploration.js';
 import { explore } from '../explore/explore.js';
 import type { ScenarioSource } from '../explore/scenario-source.js';

@@ -1,4 +1,4 @@
-import type { ConfirmRun, PendingRun, PerformedRun, RunHooks } from '../../../../app/run/performer.js';
+import type { ConfirmRun, PendingRun, PerformedRun, PerformRun, RunHooks } from '../../../../app/run/performer.js';
 import { rerunArguments } from '../../../../app/run/run-one.js';
 import type { Report } from '../../../../report/report.js';
 import { withSections } from '../../../../report/report.js';
@@ -36,10 +36,7 @@ export async function closeWorkerSessions(): Promise<void> {
   await workerSessions?.close();
 }
 
-export async function performTrials(
-  run: PendingRun,
-  usual: (run: PendingRun) => Promise<PerformedRun>,
-): Promise<PerformedRun> {
+export async function performTrials(run: PendingRun, usual: PerformRun): Promise<PerformedRun> {
   const { scenario, options, hooks } = run;
   const trials = trialsOf(scenario);
   if (trials !== undefined) publishWork({ stage: trials.races.length > 0 ? 'races' : 'faults' });

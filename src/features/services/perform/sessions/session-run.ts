@@ -5,7 +5,7 @@ import type { Recorder } from '../../../../history/recorder.js';
 import type { NodeOutput } from '../../../../hosts/sim/simulator.js';
 import { RunNotStartedError } from '../../../../run/not-started-error.js';
 import type { RunOutcome } from '../../../../run/result.js';
-import { nameRun, performRun } from '../../../../run/run.js';
+import { nameRun, RUN_ON_HOST } from '../../../../run/run.js';
 import type { RunControl, ScenarioRunOptions, StartedRun } from '../../../../run/run-options.js';
 import type { RunCleanup } from '../../../../run/testbed.js';
 import type { Scenario } from '../../../../scenario/scenario.js';
@@ -53,7 +53,7 @@ export function startSessionRun(
       // This lets the caller register its first task, which must see the progress of the start.
       await Promise.resolve();
       const tap = joinTaps(capture.tap, connections.tap);
-      outcome = await performRun(scenario, { ...options, out: folder, tap }, control, place);
+      outcome = await RUN_ON_HOST[options.host.kind](scenario, { ...options, out: folder, tap }, control, place);
       // The outcome may lack the output of the members. It is then read from their log files now, before the folder is removed.
       outcome = { ...outcome, output: outcome.output ?? readLogFiles(folder) };
     } catch (error) {

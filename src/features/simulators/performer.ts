@@ -1,25 +1,35 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { listFindingIds } from '../../../../checkers/core/finding-id.js';
-import { concludeIncomplete } from '../../../../checkers/core/obligations/conclude.js';
-import type { AppContext } from '../../../app/context.js';
-import type { PendingRun, PerformedRun, Performer, RunSharing } from '../../../app/run/performer.js';
-import { LinkLimitError } from '../../../hosts/sim/not-simulable-error.js';
-import { escapeTerminal } from '../../../report/escape.js';
-import { firstDivergence } from '../../../run/divergence.js';
-import { searchHostOf } from '../../../run/host-traits.js';
-import type { RunResult } from '../../../run/result.js';
-import { hasFailedRun } from '../../../run/result.js';
-import { runScenario } from '../../../run/run.js';
-import type { ScenarioRunOptions } from '../../../run/run-options.js';
-import { hasUserPrograms } from '../../../run/user-programs.js';
-import type { Scenario } from '../../../scenario/scenario.js';
-import { discardPooledProcesses } from '../lockstep/pool.js';
-import { recordInterruptibly } from '../record-interruptibly.js';
-import { hasNativeNodes } from './native-nodes.js';
-import { reportSlowStartups } from './slow-startups.js';
-import { allowSnapshots, hasUntestedSnapshot, isDueToSnapshots, isRestored, reviewSnapshots } from './snapshot-runs.js';
-import { formatCallDifference, traceSystemCalls } from './traced-runs.js';
+import { listFindingIds } from '../../../checkers/core/finding-id.js';
+import { concludeIncomplete } from '../../../checkers/core/obligations/conclude.js';
+import type { AppContext } from '../../app/context.js';
+import { createProgramPreparer } from '../../app/run/launcher-fallback.js';
+import type { PendingRun, PerformedRun, Performer, PerformRun, RunSharing } from '../../app/run/performer.js';
+import { LinkLimitError } from '../../hosts/sim/not-simulable-error.js';
+import { escapeTerminal } from '../../report/escape.js';
+import { firstDivergence } from '../../run/divergence.js';
+import { searchHostOf } from '../../run/host-traits.js';
+import { tryLaunchers } from '../../run/launcher.js';
+import type { RunResult } from '../../run/result.js';
+import { hasFailedRun } from '../../run/result.js';
+import { runScenario } from '../../run/run.js';
+import type { ScenarioRunOptions } from '../../run/run-options.js';
+import { hasUserPrograms } from '../../run/user-programs.js';
+import { withSimulator } from '../../scenario/overrides.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import type { SimulatorChoice } from '../../scenario/simulator-choice.js';
+import { discardPooledProcesses } from './lockstep/pool.js';
+import { hasNativeNodes } from './native/native-nodes.js';
+import { reportSlowStartups } from './native/slow-startups.js';
+import {
+  allowSnapshots,
+  hasUntestedSnapshot,
+  isDueToSnapshots,
+  isRestored,
+  reviewSnapshots,
+} from './native/snapshot-runs.js';
+import { formatCallDifference, traceSystemCalls } from './native/traced-runs.js';
+import { recordInterruptibly } from './record-interruptibly.js';
 
 /**
  * Something may escape the native simulator, and a snapshot may change a run. One repetition shows both, so a run is simulated
@@ -27,21 +37,30 @@ import { formatCallDifference, traceSystemCalls } from './traced-runs.js';
  */
 
 /** Any simulation of the user's programs may end up native. */
-export const nativePerformer: Performer = {
-  name: 'native',
+export const programsPerformer: Performer = {
+  name: 'simulator',
   appliesTo: ({ scenario, isSimulated }) => isSimulated && hasUserPrograms(scenario),
-  perform: performFromSnapshots,
+  perform: (run, usual) => performFromSnapshots(run, (given) => performWithAnyLauncher(given, usual)),
   confirm: async ({ hooks, context }, performed) =>
     performed.isConfirmed
       ? performed
       : { ...performed, ...(await confirmRun(performed.result, performed.options, hooks, context)) },
 };
 
+/** If a launcher refuses a program, here or on a worker, repeats the run here with the next one. */
+function performWithAnyLauncher(run: PendingRun, usual: PerformRun): Promise<PerformedRun> {
+  const { onNotice } = run.context;
+  function attempt(next?: SimulatorChoice): Promise<PerformedRun> {
+    if (next === undefined) return usual(run);
+    const scenario = createProgramPreparer(onNotice)(withSimulator(run.scenario, next), run.options.host);
+    const { recorded: _refused, ...hooks } = run.hooks;
+    return usual({ ...run, scenario, hooks });
+  }
+  return tryLaunchers(run.scenario, attempt, onNotice);
+}
+
 /** If the simulator refuses a restored program, repeats the run without snapshots. */
-async function performFromSnapshots(
-  run: PendingRun,
-  usual: (run: PendingRun) => Promise<PerformedRun>,
-): Promise<PerformedRun> {
+async function performFromSnapshots(run: PendingRun, usual: PerformRun): Promise<PerformedRun> {
   const snapshots = run.hooks.sharesStartups ? allowSnapshots(run.scenario, 'dated') : undefined;
   const performed = await usual({ ...run, options: { ...run.options, snapshots } }).catch((error) => {
     if (!isDueToSnapshots(error, snapshots) || error instanceof LinkLimitError) throw error;
