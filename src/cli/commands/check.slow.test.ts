@@ -5,6 +5,8 @@ import { CHECKERS } from '../../../checkers/registry.js';
 import { runCli } from '../../../test/support/cli/run-cli.js';
 import { SYSTEMS } from '../../banks/registry.js';
 import { serializeTraffic } from '../../features/clusters/traffic/traffic-file.js';
+import { readHistoryFile } from '../../history/io/read.js';
+import { replaceHistoryHeader } from '../../history/io/replace-header.js';
 import { FAULTS } from '../../run/faults/registry.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 
@@ -201,6 +203,9 @@ describe('show', () => {
     const own = mkdtempSync(join(folder, 'listing-'));
     const history = join(own, 'history.jsonl');
     writeFileSync(history, readFileSync(bad));
+    // Only a run of members has traffic.
+    const { header } = readHistoryFile(history);
+    replaceHistoryHeader(history, { ...header, spec: { ...header.spec, members: { count: 3, others: [] } } });
     const expectRefusal = async (message: string, ...args: string[]) =>
       expect(await show(history, ...args)).toMatchObject({ code: 2, err: expect.stringContaining(message) });
     await expectRefusal('there is no traffic beside', '--traffic');

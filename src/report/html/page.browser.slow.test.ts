@@ -1,7 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { buildSync } from 'esbuild';
 import type { Browser, Page } from 'playwright-core';
 import { launchBrowser, MISSING_BROWSER } from '../../../test/support/report/browser.js';
 import { HOSTILE_STRINGS } from '../../../test/support/report/hostile-strings.js';
@@ -21,14 +20,7 @@ import { renderHtmlReport } from './page.js';
 const isRequired = process.env.CI === 'true';
 const inBrowser = MISSING_BROWSER !== undefined && !isRequired ? describe.skip : describe;
 
-const script = buildSync({
-  absWorkingDir: PACKAGE_ROOT,
-  entryPoints: ['src/report/html/timeline/main.ts'],
-  bundle: true,
-  format: 'esm',
-  charset: 'ascii',
-  write: false,
-}).outputFiles[0]!.text;
+const script = readFileSync(join(PACKAGE_ROOT, 'dist', 'timeline.js'), 'utf8');
 
 /** A log with one write in each format. */
 const WRITES_OF_SEVEN: Record<string, string> = {

@@ -16,7 +16,7 @@ import type { NodeLog } from '../node-log.js';
 import { deriveReportOutcome, OUTCOME_LABELS } from '../outcome.js';
 import { caveatsOf, describeOrigin, type Report, reportTitle, rerunCommandOf } from '../report.js';
 import { PLAIN_LAYOUT } from '../terminal/layout.js';
-import { formatStatistics } from '../terminal/terminal-report.js';
+import { formatStatistics } from '../terminal/statistics-lines.js';
 import {
   describeRuledOutLevels,
   firstViolationPerRule,

@@ -6,7 +6,7 @@ import { pluralize } from '../../support/pluralize.js';
 import { escapeTerminal, quoteShellWord } from '../escape.js';
 import { countViolations, firstViolationPerRule } from '../violations.js';
 import { PLAIN_LAYOUT, type TextLayout, wrapText } from './layout.js';
-import { formatStatistics } from './terminal-report.js';
+import { formatStatistics } from './statistics-lines.js';
 
 /**
  * Summarizes a history and its violations, and suggests `show` commands for details. `problem` is the reason why the

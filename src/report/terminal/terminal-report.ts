@@ -1,19 +1,16 @@
-import { memberExecutablesOf } from '../../../checkers/analysis/member-events.js';
 import { matchesExpectedVerdict, violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import { endSentence } from '../../../checkers/core/findings.js';
 import type { Violation } from '../../../checkers/core/verdict.js';
-import { formatAccount } from '../../history/account-names.js';
 import type { History } from '../../history/history.js';
 import { traitsOf } from '../../history/traits.js';
 import { collapseRepeats, joinWithAnd } from '../../support/format-text.js';
 import { splitMessageLines } from '../../support/plain-text.js';
-import { formatThousands, pluralize } from '../../support/pluralize.js';
+import { pluralize } from '../../support/pluralize.js';
 import { formatShortProof } from '../certificate.js';
 import { escapeTerminal, quoteShellWord } from '../escape.js';
 import { formatDetailLines } from '../explainer.js';
 import { isExplainedByTraffic } from '../explanation/step.js';
-import { formatElapsed } from '../format.js';
 import { deriveReportOutcome, OUTCOME_LABELS, type ReportOutcome } from '../outcome.js';
 import {
   caveatsOf,
@@ -27,7 +24,6 @@ import {
   reportTitle,
   rerunCommandOf,
 } from '../report.js';
-import { computeHistoryStatistics } from '../statistics.js';
 import { formatThroughput, measurePacedThroughput } from '../throughput.js';
 import { firstViolationPerRule } from '../violations.js';
 import { formatCheckTable, formatMissingEvidence } from './check-table.js';
@@ -42,10 +38,9 @@ import {
   joinSections,
 } from './failure-screen.js';
 import { PLAIN_LAYOUT, type TextLayout, wrapOnTerminal, wrapText } from './layout.js';
-import { formatMaelstromSummary } from './maelstrom-summary.js';
-import { formatMigrationSummary } from './migration-summary.js';
 import { outcomeColor } from './palette.js';
 import { describeStalls } from './stall-list.js';
+import { formatStatistics } from './statistics-lines.js';
 
 /**
  * Renders a report: the result, what ran, statistics, one entry per check, the violations with
@@ -246,51 +241,6 @@ function formatHeading(report: Report, layout: TextLayout): string[] {
   const nodes = report.nodes.length === 0 ? '' : ` with ${joinWithAnd(report.nodes)}`;
   const seed = report.nodes.length === 0 ? '' : formatSeedSuffix(report);
   return [...title, ...wrapText('', 2, `${report.system}${nodes} ${report.where}${seed}`, layout, 0)];
-}
-
-const TRUSTED_IDENTITIES_NOTE = 'external broker: the identity of message senders was not enforced';
-
-/** Formats the counts of operations, messages, faults and events. */
-export function formatStatistics(history: History, layout: TextLayout): string[] {
-  const stats = computeHistoryStatistics(history);
-  const outcomes = Object.entries(stats.outcomes).map(([name, n]) => `${formatThousands(n)} ${escapeTerminal(name)}`);
-  const undelivered = [
-    stats.held > 0 && `${stats.held} held back`,
-    stats.lost > 0 && `${stats.lost} lost`,
-    stats.malformed > 0 && `${stats.malformed} malformed`,
-  ].filter((part) => part !== false);
-  const faultCounts = [
-    stats.faults > 0 && pluralize(stats.faults, 'fault'),
-    stats.crashes > 0 && pluralize(stats.crashes, 'crash', 'crashes'),
-  ].filter((part) => part !== false);
-  const end = history.ending === 'torn' ? 'the history is truncated' : stats.settled === false ? 'did not settle' : '';
-  // Handwritten and imported logs have no real timestamps.
-  const span = history.header.host === 'import' ? '' : ` in ${formatElapsed(stats.duration)}`;
-  const events = `${pluralize(stats.events, 'event')}${span}`;
-  const messages = `${pluralize(stats.messages, 'message')}${undelivered.length > 0 ? ` (${undelivered.join(', ')})` : ''}`;
-  const formatRange = (range: string) =>
-    range
-      .split('..')
-      .map((end) => formatAccount(history, end))
-      .join('..');
-  const clusters = Object.entries(history.header.groups ?? {}).map(
-    ([name, { nodes, accounts }]) =>
-      `${name} (${nodes.join(', ')}) holds accounts ${accounts.slice(0, 3).map(formatRange).join(', ')}${accounts.length > 3 ? ' and more' : ''}`,
-  );
-  const executables = memberExecutablesOf(history);
-  const lines = [
-    ...(executables.length === 0 ? [] : [escapeTerminal(`members ran: ${executables.join(', ')}`)]),
-    ...(clusters.length === 0 ? [] : [escapeTerminal(clusters.join('; '))]),
-    `${pluralize(stats.operations, 'operation')}${outcomes.length > 0 ? `: ${outcomes.join(', ')}` : ''}`,
-    ...formatMigrationSummary(history).map((line) => escapeTerminal(line)),
-    ...(history.header.nodes.length === 0 || !traitsOf(history.header.spec).recordsPeerMessages
-      ? []
-      : [`${messages}, ${pluralize(stats.localEvents, 'local event')}`]),
-    [...faultCounts, events, end].filter((part) => part !== '').join(', '),
-    ...formatMaelstromSummary(history).map((line) => escapeTerminal(line)),
-    ...(history.header.identities === 'trusted' && history.header.host === 'nats' ? [TRUSTED_IDENTITIES_NOTE] : []),
-  ];
-  return lines.flatMap((line) => wrapText('  ', 4, line, layout, 2));
 }
 
 function formatExercise(report: Report, layout: TextLayout): string[] {

@@ -8,9 +8,9 @@ import { renderJunit } from '../../../report/ci/junit.js';
 import type { RunResult } from '../../../run/result.js';
 import { findComparisonFinding } from '../compare/findings/explain-finding.js';
 import { chooseFindingToConfirm, findNewFinding, mergeDataFindings } from '../perform/sessions/confirm-finding.js';
-import { toSymptom } from '../report/causes.js';
-import { nameDataFindings } from '../report/data-findings.js';
-import { createFindingSection } from '../report/finding-section.js';
+import { toSymptom } from './causes.js';
+import { nameDataFindings } from './data-findings.js';
+import { createFindingSection } from './finding-section.js';
 
 const FILE = 'derived-compare-pay-pay.yaml';
 const OLD_LINE = 'derived-compare-pay-pay: compare/no-serial-order "pay + pay"';
