@@ -100,9 +100,10 @@ function assembleScenario(job: JobDescription, programs: OwnPrograms): Scenario 
   for (const [i, part] of locatedPartsOf(parsed).entries()) part.where = job.scenario.locations[i] ?? part.where;
   const inheritEnv = definition.node?.inheritEnv;
   const clientCommands = programs.client === undefined ? [] : [splitCommand(programs.client, '--client')];
+  const { plans: jobPlans, ...data } = scenarioDataOf(parsed);
   const scenario: Scenario = {
-    ...scenarioDataOf(parsed),
-    plans: { ...scenarioDataOf(parsed).plans, ...workerPlansOf(parsed) },
+    ...data,
+    ...(parsed.plans && { plans: { ...jobPlans, ...workerPlansOf(parsed) } }),
     file: job.scenario.file,
     source: job.scenario.document,
     seed: parsed.seed,
