@@ -1,5 +1,6 @@
 import type { Checker } from '../checkers/core/checker.js';
 import { CHECKERS } from '../checkers/registry.js';
+import { type OptionRow, RUN_OPTIONS } from './app/options/option-table.js';
 import { PERFORMERS, type Performer } from './app/run/performer.js';
 import type { RunExplainer } from './app/run/run-report.js';
 import { SCENARIO_BUILDERS, type ScenarioBuilder } from './app/run/scenario-builder.js';
@@ -30,6 +31,7 @@ export interface Feature {
   name: string;
   commands?: readonly CommandRow[];
   commandExtensions?: readonly CommandExtension[];
+  options?: readonly OptionRow[];
   systems?: readonly (typeof SYSTEMS)[string][];
   formats?: readonly LogFormat[];
   modelAdapters?: readonly ModelAdapter[];
@@ -53,6 +55,7 @@ type TableName = Exclude<keyof Feature, 'name'>;
 const CATALOG: { [Table in TableName]: Readonly<Record<string, NonNullable<Feature[Table]>[number]>> } = {
   commands: COMMANDS,
   commandExtensions: COMMAND_EXTENSIONS,
+  options: RUN_OPTIONS,
   systems: SYSTEMS,
   formats: LOG_FORMATS,
   modelAdapters: MODEL_ADAPTERS,

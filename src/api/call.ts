@@ -1,7 +1,7 @@
 import type { AppContext } from '../app/context.js';
 import { createSilentContext } from '../app/context.js';
 import { describeInstalledExamples } from '../app/installed-examples.js';
-import { OPTION_NAMES, type OptionName, PROGRAM_OPTIONS, VERDICT_OPTIONS } from '../app/options/option-table.js';
+import { listOptionNames, type OptionName, PROGRAM_OPTIONS, VERDICT_OPTIONS } from '../app/options/option-table.js';
 import { parseOptions, type RunRequest } from '../app/options/run-request.js';
 import { resolveScenarioFiles } from '../app/scenario-files.js';
 import { UsageError } from '../app/usage-error.js';
@@ -65,7 +65,7 @@ export async function performCall<Options extends CommonOptions, T>(
 
 function toRequest(options: Pick<RunOptions, 'out' | 'checkers'>, names: readonly OptionName[]): RunRequest {
   const flags = toOptionFlags(options, names);
-  const { out, ...parsed } = parseOptions(flags, OPTION_NAMES);
+  const { out, ...parsed } = parseOptions(flags, listOptionNames());
   return { ...parsed, out: out!, checkers: resolveCheckerOption(options.checkers ?? []), flags };
 }
 

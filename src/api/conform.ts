@@ -1,4 +1,5 @@
 import { rulesInReportOrder } from '../../checkers/core/violation-order.js';
+import { listOptionsAddedTo, type OptionName } from '../app/options/option-table.js';
 import { formatConformanceResults } from '../conform/conclusion.js';
 import type { ConformanceRun } from '../conform/report/conformance-run.js';
 import type { ConformanceSummary } from '../conform/report/summary.js';
@@ -51,8 +52,7 @@ export async function conform(system: string, options: ConformOptions = {}): Pro
     'only',
     'for',
     'seeds',
-    'maxSteps',
-    'maxPairs',
+    ...(listOptionsAddedTo('conform') as (OptionName & keyof ConformOptions)[]),
     'failFast',
     'jobs',
     'shrink',

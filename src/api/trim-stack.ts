@@ -1,4 +1,4 @@
-import { flagOfOption, OPTION_NAMES } from '../app/options/option-table.js';
+import { flagOfOption, listOptionNames } from '../app/options/option-table.js';
 import { userErrorMessage } from '../app/user-errors.js';
 import { maskReportText } from '../history/output-masking.js';
 import { addCallerSecrets } from '../support/redact.js';
@@ -30,6 +30,6 @@ export function trimUserErrorStack(error: unknown, apiFunction: ApiFunction, hin
 }
 
 function nameOption(flag: string): string {
-  const name = OPTION_NAMES.find((option) => flagOfOption(option) === flag);
+  const name = listOptionNames().find((option) => flagOfOption(option) === flag);
   return name === undefined ? flag : `options.${name}`;
 }

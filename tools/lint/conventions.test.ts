@@ -26,9 +26,7 @@ test('every path that a convention names exists', () => {
 });
 
 test('product files import only the layers that they may use', () => {
-  const known = readRepositoryFile('tools/lint/crossings.txt').split('\n');
-  const found = productFiles.flatMap(({ path, text }) => forbiddenImports(path, text));
-  expect(found.filter((line) => !known.includes(line))).toEqual([]);
+  expect(productFiles.flatMap(({ path, text }) => forbiddenImports(path, text))).toEqual([]);
 });
 
 test.each([

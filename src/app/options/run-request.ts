@@ -4,12 +4,12 @@ import { redactUrls } from '../../support/redact.js';
 import { loadCheckers } from '../checker-files.js';
 import {
   flagOfOption,
-  OPTION_NAMES,
+  listOptionNames,
   type OptionName,
   type OptionsAffecting,
+  type OptionTable,
   optionSpecOf,
   PROGRAM_OPTIONS,
-  type RUN_OPTIONS,
   VERDICT_OPTIONS,
 } from './option-table.js';
 import type { OptionValue } from './option-values.js';
@@ -19,9 +19,7 @@ export type OptionFlags = { readonly [key: string]: unknown };
 
 /** The parsed values of the options in the table. */
 export type ParsedOptions = {
-  [Name in OptionName]?:
-    | ((typeof RUN_OPTIONS)[Name]['value'] extends OptionValue<infer Value> ? Value : never)
-    | undefined;
+  [Name in OptionName]?: (OptionTable[Name]['value'] extends OptionValue<infer Value> ? Value : never) | undefined;
 };
 
 /** What a command or a library call asks for. */
@@ -65,8 +63,8 @@ export function parseOptions<Name extends OptionName>(
 
 /** Parses all options, and loads custom checkers from their files. Throws UsageError or CheckerError. */
 export async function parseRunRequest(flags: object): Promise<RunRequest> {
-  const { out, checkers = [], ...options } = parseOptions(flags, OPTION_NAMES);
-  return { ...options, out: out!, checkers: await loadCheckers(checkers), flags: pickFlags(flags, OPTION_NAMES) };
+  const { out, checkers = [], ...options } = parseOptions(flags, listOptionNames());
+  return { ...options, out: out!, checkers: await loadCheckers(checkers), flags: pickFlags(flags, listOptionNames()) };
 }
 
 /** Returns the requirements among some options, as plain JSON. A switch that is off counts as absent. */
@@ -77,7 +75,7 @@ export function runRequirementsOf(options: Requirements): Requirements {
 
 /** Returns the request as if `--checker` and `--min-ok` had not been given. */
 export function withoutAddedChecks(request: RunRequest): RunRequest {
-  const kept = OPTION_NAMES.filter((name) => name !== 'checkers' && name !== 'minOk');
+  const kept = listOptionNames().filter((name) => name !== 'checkers' && name !== 'minOk');
   return { ...request, checkers: [], minOk: undefined, flags: pickFlags(request.flags, kept) };
 }
 

@@ -1,7 +1,7 @@
 import { dirname, relative } from 'node:path';
 import type { AppContext } from '../../app/context.js';
 import { EXIT, outcomeOfExitCode } from '../../app/exit-code.js';
-import { PROGRAM_OPTIONS } from '../../app/options/option-table.js';
+import { listOptionsAddedTo, PROGRAM_OPTIONS } from '../../app/options/option-table.js';
 import { parseRunRequest, type RunRequest } from '../../app/options/run-request.js';
 import { writeOutputFile } from '../../app/reports/output-paths.js';
 import { formatConformanceResults } from '../../conform/conclusion.js';
@@ -59,8 +59,7 @@ export const addConformCommand: AddCommand = (program, console, finish) => {
       `run each scenario with this many seeds (default: 1, or ${DEFAULT_SIMULATED_SEEDS} with --sim unless it is derived or tests details)`,
       '--seeds <n>',
     ),
-    'maxSteps',
-    'maxPairs',
+    ...listOptionsAddedTo('conform'),
     'failFast',
     declareOption(
       'jobs',

@@ -1,7 +1,7 @@
 import { createRunResult, ensureSystemName, ensureTimersAdvance, performCall } from '../../api/call.js';
 import type { BenchOptions } from '../../api/option-types.js';
 import type { Result } from '../../api/result.js';
-import { BENCHMARK_OPTIONS } from '../../app/options/option-table.js';
+import { BENCHMARK_OPTIONS } from './options.js';
 import type { BenchmarkFigures } from './report/figures.js';
 
 /** The result of `bench`. A missed `minTps` or `maxP99` gives the verdict `fail`. */

@@ -1,8 +1,9 @@
 import { Option } from 'commander';
-import { BENCHMARK_OPTIONS, EXTERNAL_OPTIONS, PROGRAM_OPTIONS } from '../../app/options/option-table.js';
+import { EXTERNAL_OPTIONS, PROGRAM_OPTIONS } from '../../app/options/option-table.js';
 import type { AddCommand } from '../../cli/command.js';
 import { addOptions, addRequirementFlags, declareOption } from '../../cli/flags/option-flags.js';
 import { addReportFlags } from '../../cli/output/report-files.js';
+import { BENCHMARK_OPTIONS } from './options.js';
 import type { BenchCommandFlags } from './report/benchmark-results.js';
 import { BENCH_PRESETS } from './run/build-workload.js';
 

@@ -1,7 +1,10 @@
+import { listOptionRows } from '../../app/options/option-table.js';
 import type { Feature } from '../../feature.js';
+import { LOAD_OPTIONS } from './options.js';
 
 export const benchFeature: Feature = {
   name: 'bench',
+  options: listOptionRows(LOAD_OPTIONS),
   commands: [
     {
       name: 'bench',

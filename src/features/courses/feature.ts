@@ -1,9 +1,11 @@
+import { listOptionRows } from '../../app/options/option-table.js';
 import type { CommandExtension } from '../../cli/command-extension.js';
 import type { Feature } from '../../feature.js';
 import { COURSE_FLAGS } from './command/flags.js';
 import type { CounterFlags } from './counters/show-counters.js';
 import { finalStateExplainer, outputExplainer } from './explainers.js';
 import { wholeProgramBuilder } from './inputs/program-options.js';
+import { COURSE_OPTIONS } from './options.js';
 import { programTestbed } from './program/program-testbed.js';
 import { programSection } from './program/section.js';
 
@@ -21,6 +23,7 @@ const COUNTERS_FLAG: CommandExtension<CounterFlags> = {
 
 export const coursesFeature: Feature = {
   name: 'courses',
+  options: listOptionRows(COURSE_OPTIONS),
   explainers: [finalStateExplainer, outputExplainer],
   sections: [programSection],
   testbeds: [programTestbed],

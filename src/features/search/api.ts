@@ -9,13 +9,14 @@ import {
 import type { ExploreScenarioOptions } from '../../api/option-types.js';
 import type { SearchSummary } from '../../api/search-summary.js';
 import type { AppContext } from '../../app/context.js';
-import { SETUP_OPTIONS, WHOLE_PROGRAM_OPTIONS } from '../../app/options/option-table.js';
 import type { RunRequest } from '../../app/options/run-request.js';
 import { saveScenarioDocument } from '../../app/scenario-files.js';
 import { UsageError } from '../../app/usage-error.js';
 import { wantsWholeProgram } from '../courses/inputs/program-options.js';
+import { WHOLE_PROGRAM_OPTIONS } from '../courses/options.js';
 import { generatesScenarios } from './explore/scenario-source.js';
 import { listViolatedRules } from './explore/tally.js';
+import { SETUP_OPTIONS } from './options.js';
 import { summarizeSearch } from './search-result.js';
 import type { ExplorationProgress, FailureNeed, KeptFailureState } from './session/exploration-progress.js';
 import { exploreWholeProgram } from './session/explore-program.js';

@@ -1,10 +1,13 @@
+import { listOptionRows } from '../../app/options/option-table.js';
 import type { Feature } from '../../feature.js';
 import { keptPerformer } from './kept/performer.js';
 import { keptSection } from './kept/section.js';
+import { SEARCH_OPTIONS } from './options.js';
 import { replayExplainer } from './replay/state-command.js';
 
 export const searchFeature: Feature = {
   name: 'search',
+  options: listOptionRows(SEARCH_OPTIONS),
   performers: [keptPerformer],
   suites: [
     {

@@ -1,3 +1,4 @@
+import { listOptionRows } from '../../app/options/option-table.js';
 import { hasDerivedSuite } from '../../app/scenario-files.js';
 import type { CommandExtension } from '../../cli/command-extension.js';
 import type { Suite } from '../../conform/suite.js';
@@ -7,6 +8,7 @@ import { initCompose } from './compose/init-flag.js';
 import type { DryRunFlags } from './conform/dry-run-report.js';
 import { compareSystemSection } from './definition/compare.js';
 import { trialsSection } from './definition/trials.js';
+import { DERIVED_SUITE_OPTIONS } from './options.js';
 import { trialsDriver } from './perform/rounds/trials-driver.js';
 import { trialsPerformer } from './perform/sessions/performer.js';
 import { trialsExplainer } from './report/explainer.js';
@@ -35,6 +37,7 @@ const dryRunFlag: CommandExtension<DryRunFlags> = {
 
 export const servicesFeature: Feature = {
   name: 'services',
+  options: listOptionRows(DERIVED_SUITE_OPTIONS),
   suites: [derivedSuite],
   explainers: [trialsExplainer],
   systemSections: [compareSystemSection],

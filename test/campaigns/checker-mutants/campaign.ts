@@ -20,7 +20,7 @@ const PROPERTIES = Object.keys(PROPERTY_FOLDERS);
 
 /** A run is one mutant, and it passes if a test fails. The first seed chooses the sample, which more seeds extend. */
 export const checkerMutantsCampaign: Campaign = {
-  description: "the tests in CI's fixed part notice small changes to the checkers of the six named properties",
+  description: 'the tests notice small changes to the checkers of the six named properties',
   seeds: 60,
   minSeeds: 60,
   sampleSize: 2,

@@ -2,9 +2,10 @@ import { DECIMAL } from '../../../app/options/numbers.js';
 import type { OptionsAffecting } from '../../../app/options/option-table.js';
 import type { RunRequest } from '../../../app/options/run-request.js';
 import { UsageError } from '../../../app/usage-error.js';
+import type { BENCHMARK_OPTIONS } from '../options.js';
 
 /** The options of `bench`. Its quantities are still text, because their limits and units depend on each other. */
-export type BenchFlags = Pick<RunRequest, 'seed' | OptionsAffecting<'benchmark' | 'programs'>>;
+export type BenchFlags = Pick<RunRequest, 'seed' | (typeof BENCHMARK_OPTIONS)[number] | OptionsAffecting<'programs'>>;
 
 /** Parses a number from 0 to `max`. Throws UsageError. */
 export function parseNumberFlag(flag: string, text: string, max: number): number {

@@ -1,6 +1,5 @@
 import { decide } from '../../../../checkers/core/obligations/obligation.js';
 import type { AppContext } from '../../../app/context.js';
-import { BENCHMARK_OPTIONS } from '../../../app/options/option-table.js';
 import type { RunRequest } from '../../../app/options/run-request.js';
 import { formatOptions } from '../../../app/options/run-request.js';
 import { executeRuns, type FinishedRun } from '../../../app/run/execute-runs.js';
@@ -18,6 +17,7 @@ import type { Scenario } from '../../../scenario/scenario.js';
 import { formatScenarioYaml } from '../../../scenario/yaml/writer.js';
 import { hasStallableNodes } from '../../simulators/stalls/plan.js';
 import { withoutStalls } from '../../simulators/stalls/section.js';
+import { BENCHMARK_OPTIONS } from '../options.js';
 import type { BenchmarkFigures } from '../report/figures.js';
 import { flattenBenchmarkFigures } from '../report/render.js';
 import { computeBenchmarkFigures } from '../report/statistics.js';

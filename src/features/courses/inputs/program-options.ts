@@ -1,6 +1,7 @@
-import { flagOfOption, type OptionName, WHOLE_PROGRAM_OPTIONS } from '../../../app/options/option-table.js';
+import { flagOfOption, type OptionName } from '../../../app/options/option-table.js';
 import type { ScenarioBuilder } from '../../../app/run/scenario-builder.js';
 import { UsageError } from '../../../app/usage-error.js';
+import { WHOLE_PROGRAM_OPTIONS } from '../options.js';
 
 /** Returns whether the request is for a whole program. Throws UsageError if it has only options that go with one. */
 export function wantsWholeProgram(

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import type { AppContext } from '../../../app/context.js';
-import { flagOfOption, PROGRAM_OPTIONS, WHOLE_PROGRAM_OPTIONS } from '../../../app/options/option-table.js';
+import { flagOfOption, PROGRAM_OPTIONS } from '../../../app/options/option-table.js';
 import { formatOptions, type RunRequest } from '../../../app/options/run-request.js';
 import { ensureNodeCommandRunnable } from '../../../app/run/node-programs.js';
 import { planRuns } from '../../../app/run/plan-runs.js';
@@ -14,6 +14,7 @@ import type { Scenario } from '../../../scenario/scenario.js';
 import { ScenarioError } from '../../../scenario/scenario-error.js';
 import { withPlan } from '../../../scenario/section.js';
 import { courseOf } from '../banks/courses.js';
+import { WHOLE_PROGRAM_OPTIONS } from '../options.js';
 import { programOf, programSection } from '../program/section.js';
 import { parseInputSettings } from './input-settings.js';
 import { readPatternFile } from './pattern-file.js';

@@ -1,5 +1,5 @@
 import { Option } from 'commander';
-import { PROGRAM_OPTIONS, VERDICT_OPTIONS, WHOLE_PROGRAM_OPTIONS } from '../../../app/options/option-table.js';
+import { PROGRAM_OPTIONS, VERDICT_OPTIONS } from '../../../app/options/option-table.js';
 import { parseRunRequest } from '../../../app/options/run-request.js';
 import { createHtmlWriter } from '../../../app/reports/html-file.js';
 import { writeOutputFile } from '../../../app/reports/output-paths.js';
@@ -20,6 +20,7 @@ import type { Scenario } from '../../../scenario/scenario.js';
 import { membersOf } from '../../clusters/members/section.js';
 import { outsideOf } from '../../clusters/outside/section.js';
 import { wantsWholeProgram } from '../../courses/inputs/program-options.js';
+import { WHOLE_PROGRAM_OPTIONS } from '../../courses/options.js';
 import { exploreWholeProgram } from '../session/explore-program.js';
 import {
   type ExploreReport,

@@ -3,7 +3,6 @@ import { parseFindingId, ruleOfFinding } from '../../../../checkers/core/finding
 import { isMostlyStarved } from '../../../../checkers/core/obligations/many-runs.js';
 import { obligationToJson } from '../../../../checkers/core/obligations/obligation.js';
 import { asPathArgument, formatCommandLine } from '../../../app/options/command-line.js';
-import { SETUP_OPTIONS, WHOLE_PROGRAM_OPTIONS } from '../../../app/options/option-table.js';
 import type { OptionFlags } from '../../../app/options/run-request.js';
 import { formatOptions } from '../../../app/options/run-request.js';
 import { describeEarlyStop, formatDivergence } from '../../../app/run/early-stop-text.js';
@@ -18,6 +17,7 @@ import { joinWithAnd } from '../../../support/format-text.js';
 import { VERSION } from '../../../support/package-root.js';
 import { splitMessageLines } from '../../../support/plain-text.js';
 import { formatThousands, pluralize } from '../../../support/pluralize.js';
+import { WHOLE_PROGRAM_OPTIONS } from '../../courses/options.js';
 import { programOf } from '../../courses/program/section.js';
 import { hasNativeNodes } from '../../simulators/native/native-nodes.js';
 import type { Exploration } from '../explore/exploration.js';
@@ -25,6 +25,7 @@ import { generatesScenarios, type ScenarioSource, scenarioOfSeed } from '../expl
 import type { ExplorationOutcome } from '../explore/search-obligations.js';
 import { type ExplorationShard, formatSeedRange, type SeedRange } from '../explore/seed-range.js';
 import { listViolatedRules, mergedRunsOf, type SeedFinding, type SeedTally } from '../explore/tally.js';
+import { SETUP_OPTIONS } from '../options.js';
 import type { ShrunkFile } from '../shrink/scenario-file.js';
 import type { FailureNeed } from './exploration-progress.js';
 import { formatOmittedFaults, omittedFaultsOf } from './fault-choice.js';

@@ -1,7 +1,7 @@
 import { parseFindingId, ruleOfFinding, selectsFinding } from '../../../../checkers/core/finding-id.js';
 import { type AppContext, withSignal } from '../../../app/context.js';
 import { EXIT } from '../../../app/exit-code.js';
-import { flagOfOption, SETUP_OPTIONS } from '../../../app/options/option-table.js';
+import { flagOfOption } from '../../../app/options/option-table.js';
 import type { RunRequest } from '../../../app/options/run-request.js';
 import { probeLanguageLinks, withNativeFallback } from '../../../app/run/launcher-fallback.js';
 import { UsageError } from '../../../app/usage-error.js';
@@ -18,6 +18,7 @@ import type { Exploration, ExploreOptions } from '../explore/exploration.js';
 import { scenarioOfSeed } from '../explore/scenario-source.js';
 import { listViolatedRules } from '../explore/tally.js';
 import { withoutHungSeed } from '../explore/try-seeds.js';
+import { SETUP_OPTIONS } from '../options.js';
 import { concludeExploration, exitCodeOfExploration } from './exploration-outcome.js';
 import type { ExploreReport } from './explore-report.js';
 import { keepUnshrunkFailures } from './keep-failure.js';

@@ -1,6 +1,7 @@
 import { groupByKey } from '../../../support/collections.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { formatStepLabel, STEP_EFFECTS, type WireStep } from '../model/wire-steps.js';
+import { DEFAULT_MAX_STEPS } from '../options.js';
 
 /**
  * Decides which steps (the statements, commands and messages that requests cause) get faults, if there are more than
@@ -10,10 +11,6 @@ import { formatStepLabel, STEP_EFFECTS, type WireStep } from '../model/wire-step
  * For example, the COMMIT of `book` is chosen before its SELECT. If `book` inserts 50 rows in a loop, the steps of the middle
  * iterations have the effect `repeated`, and by default get no faults.
  */
-
-export const DEFAULT_MAX_STEPS = 150;
-/** The default limit on the pairs of operations that race. It suffices for thirty updates, which form 465 pairs. */
-export const DEFAULT_MAX_PAIRS = 500;
 
 export interface ChosenSteps<Step> {
   /** The number of distinct steps, chosen or not. */

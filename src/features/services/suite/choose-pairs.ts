@@ -7,7 +7,7 @@ import { mayWrite } from '../model/wire-steps.js';
 import { listOperationPairs, type PairScript, scriptPairOf } from '../observe/pair-scripts.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';
 import type { ServiceModel } from '../observe/service-model.js';
-import { DEFAULT_MAX_PAIRS } from '../plan/choose-steps.js';
+import { DEFAULT_MAX_PAIRS } from '../options.js';
 
 /**
  * Decides which pairs of operations race, from the tables and keys that each has used when it ran alone. `book` and

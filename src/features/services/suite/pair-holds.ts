@@ -7,7 +7,7 @@ import type { ConnectedTraffic } from '../model/step-faults.js';
 import { formatStepLabel, type WireStep } from '../model/wire-steps.js';
 import type { RaceScript } from '../observe/pair-scripts.js';
 import type { TracedSteps } from '../observe/trace-steps.js';
-import { DEFAULT_MAX_STEPS } from '../plan/choose-steps.js';
+import { DEFAULT_MAX_STEPS } from '../options.js';
 import { type LoneRequest, planHolds } from '../plan/holds.js';
 import { serviceWaitsOf } from '../waits.js';
 

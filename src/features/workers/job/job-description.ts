@@ -113,7 +113,7 @@ const DESCRIPTION_SCHEMA = closedRecord(
     },
     requirements: closedRecord(
       {},
-      Object.fromEntries(VERDICT_OPTIONS.map((name) => [name, RUN_OPTIONS[name].value.schema])),
+      Object.fromEntries(VERDICT_OPTIONS.map((name) => [name, RUN_OPTIONS[name].value.schema!])),
     ),
   },
   { client: closedRecord({ words: TEXTS, files: FILES }), generator: GENERATOR, known: TEXTS },

@@ -7,7 +7,7 @@ import { describeTrialReply } from '../../compare/trial-results.js';
 import { trialsOf } from '../../definition/trials.js';
 import { findWaiver, hasOverlap, nameTrialSubject } from '../../model/trials.js';
 import type { WireStep } from '../../model/wire-steps.js';
-import { DEFAULT_MAX_STEPS } from '../../plan/choose-steps.js';
+import { DEFAULT_MAX_STEPS } from '../../options.js';
 import { mayBeRateLimited, ruleOutRateLimit } from '../controls/rate-limits.js';
 import { observeTrial, RememberedError, type Round } from '../controls/round.js';
 import { addSerialRun } from '../controls/round-serial-runs.js';
