@@ -16,7 +16,7 @@ import { describeRuledOutLevels } from '../report/violations.js';
 import { type CheckOverrides, decideVerdict } from '../run/check-run.js';
 import { earlyStopReason } from '../run/expectations.js';
 import { qualifyImportedChecks } from '../run/imported-checks.js';
-import { type Findings, TESTBEDS } from '../run/testbed.js';
+import { type RunFindings, TESTBEDS } from '../run/testbed.js';
 import { SECTIONS } from '../scenario/section.js';
 import { pluralize } from '../support/pluralize.js';
 import { type CheckSelection, selectChecks } from './check-selection.js';
@@ -45,10 +45,10 @@ export function selectsChecks({ checkers, level, model, customModel }: CheckSele
   return [checkers, level, model, customModel].some((one) => one !== undefined);
 }
 
-const checkedOutcomes = new WeakMap<History, Findings>();
+const checkedOutcomes = new WeakMap<History, RunFindings>();
 
 /** Returns undefined unless a key of the recorded scenario selects a testbed that checks its runs by itself. */
-function checkRecordedOutcome(history: History, selection: CheckSelection, budget?: TimeBudget): Findings | undefined {
+function checkRecordedOutcome(history: History, selection: CheckSelection, budget?: TimeBudget): RunFindings | undefined {
   const recorded = Object(history.header.scenario);
   const checkOutcome = Object.values(SECTIONS)
     .map(({ name, testbed }) => (testbed && recorded[name] !== undefined ? TESTBEDS[testbed].checkOutcome : undefined))

@@ -30,7 +30,7 @@ import {
   requireExpectedVerdict,
   requireProxiedTraffic,
 } from './scenario-obligations.js';
-import { type Findings, testbedOf } from './testbed.js';
+import { type RunFindings, testbedOf } from './testbed.js';
 
 /**
  * Runs the checkers on a recorded run and compares the result with the scenario's expectations. If the run was aborted or
@@ -59,7 +59,7 @@ function checkOperations(
   overrides: CheckOverrides,
   onProgress: ((text: string) => void) | undefined,
   budget: TimeBudget | undefined,
-): Findings {
+): RunFindings {
   // Another checker might see acknowledged requests undone.
   const { checkers = [] } = isDrivenBySection(scenario) ? {} : overrides;
   const own = ownCheckersOf(scenario.definition);

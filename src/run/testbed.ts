@@ -57,7 +57,7 @@ export interface Testbed {
   /** Returns the text to save in the run's folder. */
   maskOutput(output: NodeOutput): string;
   /** Present if a run has no operations. It then takes the place of the scenario's checkers and expectations. */
-  checkOutcome?(scenario: Scenario, history: History, budget?: TimeBudget): Findings;
+  checkOutcome?(scenario: Scenario, history: History, budget?: TimeBudget): RunFindings;
   /** Returns what a run with operations must also meet. */
   listObligations(scenario: Scenario, history: History): Obligation[];
 }
@@ -65,7 +65,7 @@ export interface Testbed {
 /** What decides which hosts can run a scenario. */
 export type HostNeeds = Pick<Scenario, 'definition' | 'plans' | 'faults' | 'steps' | 'live' | 'isRecorded'>;
 
-export type Findings = Pick<RunResult, 'checks' | 'unmet' | 'verdict'>;
+export type RunFindings = Pick<RunResult, 'checks' | 'unmet' | 'verdict'>;
 
 /** Collects what explains a run but is no part of its history. */
 export interface Evidence {
