@@ -1,4 +1,3 @@
-import { createPacketLimit } from '../../../run/flood/packet-limit.js';
 import { isPhaseBefore } from '../../../run/runner/phase.js';
 import type { RunContext } from '../../../run/runner/run-context.js';
 import { isDrivenBySection } from '../../../scenario/section.js';
@@ -21,6 +20,7 @@ import { createMemberExitHandler } from './member-exits.js';
 import { createExecutableRecorder, recordOutputGaps } from './member-records.js';
 import { createMemberStates, type MemberStates } from './member-states.js';
 import { createOperator, type Operator } from './operator.js';
+import { createPacketLimit } from './packet-limit.js';
 import { createMemberReadiness } from './readiness.js';
 import { createRecoveryTracker, type RecoveryTracker } from './recovery-tracker.js';
 import { createRestartPolicy, type RestartPolicy } from './restart-policy.js';

@@ -1,4 +1,4 @@
-import { createAllowance, formatFlood } from './allowance.js';
+import { createAllowance, formatFlood } from '../../../run/flood/allowance.js';
 
 export const PACKET_CAPACITY = 30_000;
 /** A request and its reply can bounce between two members about 600 times a second. */
