@@ -1,5 +1,8 @@
 /** The blocks of a pcapng file (draft-ietf-opsawg-pcapng), and the IP packets in them. */
 
+import { currentMasker } from '../../../support/redact.js';
+import { maskSecretBytes } from '../../../support/redact-bytes.js';
+
 /** An address of 4 or 16 bytes, and a port. */
 export interface IpEndpoint {
   address: Buffer;
@@ -83,8 +86,9 @@ export function encodeUdpPacket(from: IpEndpoint, to: IpEndpoint, data: Uint8Arr
   return encodeIpPacket(from.address, to.address, UDP, datagram);
 }
 
-/** Fills in the checksum of `payload` too. */
+/** Masks the secrets in `payload`, and then fills in its checksum, which later masking would spoil. */
 function encodeIpPacket(from: Buffer, to: Buffer, protocol: number, payload: Buffer): Buffer {
+  maskSecretBytes(payload, currentMasker().distinctive);
   const checksum = computeChecksum([from, to, encodeIntegers(2, protocol, payload.length), payload]);
   // In UDP, 0 means that there is none.
   if (protocol === UDP) payload.writeUInt16BE(checksum || 0xffff, 6);

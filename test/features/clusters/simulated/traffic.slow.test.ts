@@ -116,7 +116,7 @@ test.each([
   ['one run, but there are \\d+', ['mutex-ledger', '--sim', '--pcap', pcap]],
   ['use no sockets', ['mutex-ledger/reference-contention', '--sim', '--pcap', pcap]],
   ['cannot be combined with --input', ['--system', 'mutex-ledger', '--input', scenario, '--sim', '--pcap', pcap]],
-  ['--pcap would overwrite', [scenario, '--sim', '--pcap', notes]],
+  ['would overwrite', [scenario, '--sim', '--pcap', notes]],
   ['cannot write', [scenario, '--sim', '--pcap', folder]],
 ])('--pcap is refused before the run: %s', async (message, args) => {
   const { code, err } = await runCli(['run', ...args, '--out', folder]);
