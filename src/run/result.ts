@@ -1,17 +1,24 @@
 import type { RunVerdict } from '../../checkers/core/obligations/conclude.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
+import type { CapturedTraffic } from '../history/exchange.js';
 import type { History } from '../history/history.js';
 import type { NodeOutput } from '../hosts/sim/simulator.js';
 import type { Scenario } from '../scenario/scenario.js';
 
-/** What a caller may ask of one kind of testbed. The core only passes these on, and the testbed's feature declares them. */
-// biome-ignore lint/suspicious/noEmptyInterface: features add the fields.
-export interface TestbedOptions {}
+/** What a caller may ask of a testbed. The core only passes these on, and a testbed's feature may declare further fields. */
+export interface TestbedOptions {
+  /** Decodes and saves the traffic between servers even if the run passes. */
+  keepsTraffic?: boolean | undefined;
+  /** The file for the packets of a simulation. */
+  pcap?: string | undefined;
+}
 
 /** What a run yields besides its history. A testbed's feature may declare further fields. */
 export interface RunOutcome {
   /** For each scenario step, the number of events that had been recorded when it finished. */
   stepRows: readonly number[];
+  /** What servers sent each other, if it was captured and decoded. */
+  traffic?: CapturedTraffic;
   /** Why the run was aborted: the harness or broker failed, or a node did not start. */
   broken?: string | undefined;
   /** Describes the unresponsive nodes or client that made the run end early. */

@@ -88,6 +88,8 @@ export interface Fault<Options = unknown> {
   sample?(targets: FaultTargets, random: (purpose: string) => number): Record<string, unknown>;
   /** Set if the fault generates other faults while it is active. */
   generator?: FaultGenerator<Options>;
+  /** Set if the fault may act on a system outside the run, whose names the scenario's section `outside` defines. */
+  actsOutside?: true;
 }
 
 /**

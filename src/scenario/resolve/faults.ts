@@ -189,7 +189,7 @@ function checkScope(document: ScenarioDocument, fault: Fault, entry: RawMap, pat
       document.report({ path: [...path, 'only'], key: true, message, expected });
   } else if (
     entry.only !== undefined &&
-    (isOperation || (fault.actions ?? fault.generator ?? fault.outside) !== undefined)
+    (isOperation || (fault.actions ?? fault.generator ?? fault.actsOutside) !== undefined)
   ) {
     const message = `"only" has no effect on ${name}, which does not act on messages`;
     document.report({ path: [...path, 'only'], key: true, message, expected: 'the fault without "only"' });
@@ -254,7 +254,7 @@ function resolveOptions(
     const { message, unknown } = error;
     if (unknown !== undefined && areRolesUnknown) return undefined;
     // The names of an invalid `outside` section are not known.
-    if ((fault.outside ?? fault.generator) !== undefined && !document.isValid(['outside'])) return undefined;
+    if ((fault.actsOutside ?? fault.generator) !== undefined && !document.isValid(['outside'])) return undefined;
     document.report({
       path: [...path, ...error.path],
       message,

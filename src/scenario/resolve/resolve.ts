@@ -184,8 +184,8 @@ function listReservedNames(names: KnownNames, registries: CompleteRegistries): s
     names.messages,
     names.events,
     // The faults of an outside system reserve their names only in scenarios that have one, and an operator's never do.
-    Object.values(registries.faults).flatMap(({ name, outside }) =>
-      (outside && !names.outside) || isOperatorKind(name) ? [] : name,
+    Object.values(registries.faults).flatMap(({ name, actsOutside }) =>
+      (actsOutside && !names.outside) || isOperatorKind(name) ? [] : name,
     ),
     names.outside?.faults ?? [],
     names.outside?.proxies ?? [],

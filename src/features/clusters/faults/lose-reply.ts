@@ -87,6 +87,7 @@ export const loseReply: Fault<Options> = {
   decide: () => undefined,
   actions: (options) => (isOnProxy(options) ? { begin: [], end: [] } : onMembers.actions!(options)),
   whyMissed: NO_CONNECTION,
+  actsOutside: true,
   outside: (options) => (isOnProxy(options) ? options : undefined),
   unsupported: (options) =>
     isOnProxy(options) ? { sim: 'a proxy exists only in real time, so name a member instead' } : {},

@@ -47,6 +47,7 @@ export function createOutsideFault(kind: OutsideAction['kind'], says: string): F
     },
     decide: () => undefined,
     whyMissed: NO_CONNECTION,
+    actsOutside: true,
     outside: (action) => action,
   };
 }

@@ -1,6 +1,5 @@
 import { faultImpactOf, scenarioFaultsOf } from '../../../../checkers/core/exercise/faults.js';
 import { type Obligation, obligate } from '../../../../checkers/core/obligations/obligation.js';
-import type { CapturedTraffic } from '../../../history/exchange.js';
 import type { History } from '../../../history/history.js';
 import { type HostNeeds, nodesTestbed, type Testbed } from '../../../run/testbed.js';
 import type { Scenario } from '../../../scenario/scenario.js';
@@ -23,15 +22,6 @@ declare module '../../../run/result.js' {
     tap?: NetworkTap | undefined;
     /** Watches whatever traffic the run shows anyway. Only the testbed itself sets this. */
     captureTap?: NetworkTap | undefined;
-    /** Decodes and saves the members' traffic even if the run passes. */
-    keepsTraffic?: boolean | undefined;
-    /** The file for the packets of a simulation. */
-    pcap?: string | undefined;
-  }
-
-  interface RunOutcome {
-    /** What the members sent each other, if it was captured and decoded. */
-    traffic?: CapturedTraffic;
   }
 }
 
