@@ -119,7 +119,7 @@ testOnNats('the page opens on the earliest violation, and shows the revisions of
   );
   const file = writeScenario('blind', { workload: { clients: 8, operations: 100 } });
   expect(await touchstone('run', file, '--sim', '--html', page)).toMatch(
-    /^FAIL money-conservation.*KV get book ⇒ rev \d+ \{"a1"/,
+    /^FAIL linearizability.*KV get book ⇒ rev \d+ \{"a1"/,
   );
   expect(/<nav id="violations".*?<a[^>]*>([\w-]+)/.exec(readFileSync(page, 'utf8'))![1]).toBe('linearizability');
 });
