@@ -48,7 +48,11 @@ export function selectsChecks({ checkers, level, model, customModel }: CheckSele
 const checkedOutcomes = new WeakMap<History, RunFindings>();
 
 /** Returns undefined unless a key of the recorded scenario selects a testbed that checks its runs by itself. */
-function checkRecordedOutcome(history: History, selection: CheckSelection, budget?: TimeBudget): RunFindings | undefined {
+function checkRecordedOutcome(
+  history: History,
+  selection: CheckSelection,
+  budget?: TimeBudget,
+): RunFindings | undefined {
   const recorded = Object(history.header.scenario);
   const checkOutcome = Object.values(SECTIONS)
     .map(({ name, testbed }) => (testbed && recorded[name] !== undefined ? TESTBEDS[testbed].checkOutcome : undefined))

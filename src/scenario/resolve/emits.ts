@@ -1,7 +1,7 @@
 import type { System } from '../../banks/system/system.js';
 import type { ScenarioDocument } from '../document.js';
 import type { ExpectedPublications } from '../scenario.js';
-import { type KnownNames } from './known-names.js';
+import type { KnownNames } from './known-names.js';
 import { resolveTriggerPattern } from './triggers.js';
 import { resolveValueRule } from './value-rules.js';
 

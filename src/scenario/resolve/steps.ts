@@ -12,7 +12,7 @@ import type { ScenarioDocument } from '../document.js';
 import type { AllowedOutcome, OperationStep, ProbeStep, Scenario, ScenarioStep, ValueRule } from '../scenario.js';
 import { STEP_OUTCOMES } from '../schema/steps.js';
 import { MAX_SCENARIO_CLIENTS } from '../schema/workload.js';
-import { type SectionContext } from '../section.js';
+import type { SectionContext } from '../section.js';
 import type { FieldPath } from '../validate/field-error.js';
 import { unknownNameFields } from '../validate/unknown-name.js';
 import { resolveDuration } from './durations.js';

@@ -3,7 +3,7 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
 import { type FaultTargets, isWirePattern, type MessagePattern, type PlannedFault } from '../../../run/faults/fault.js';
 import type { ScenarioDocument } from '../../../scenario/document.js';
-import { type RequestPatterns } from '../../../scenario/resolve/known-names.js';
+import type { RequestPatterns } from '../../../scenario/resolve/known-names.js';
 import type { FieldPath } from '../../../scenario/validate/field-error.js';
 import { unknownNameFields } from '../../../scenario/validate/unknown-name.js';
 import { ALL_CLIENTS } from '../faults/lose-reply.js';

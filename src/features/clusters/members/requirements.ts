@@ -4,7 +4,7 @@ import { delimiter, resolve } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { type FaultKind, listFaultKinds } from '../../../history/fault-kinds.js';
 import type { PlannedFault } from '../../../run/faults/fault.js';
-import { type Scenario } from '../../../scenario/scenario.js';
+import type { Scenario } from '../../../scenario/scenario.js';
 import { utilityOptions } from '../../../support/child-processes.js';
 import { getOrCreate } from '../../../support/collections.js';
 import { searchPathFolders, whyNotRunnable } from '../../../support/executable-check.js';

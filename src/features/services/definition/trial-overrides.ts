@@ -1,6 +1,6 @@
-import { type TrialTest } from '../../../history/trial-events.js';
+import type { TrialTest } from '../../../history/trial-events.js';
 import { documentOf } from '../../../scenario/overrides.js';
-import { type Scenario } from '../../../scenario/scenario.js';
+import type { Scenario } from '../../../scenario/scenario.js';
 import { withPlan } from '../../../scenario/section.js';
 import { maskSecrets } from '../../../support/redact.js';
 import { trialsOf, trialsSection } from './trials.js';

@@ -2,7 +2,7 @@ import { canonicalJson } from '../../../../history/json/exact-json.js';
 import type { StoreChange, TrialRequest } from '../../../../history/trial-events.js';
 import { createStepExecutor, stepExecutorPortsOf } from '../../../../run/drivers/steps.js';
 import { listStepOperations } from '../../../../run/expectations.js';
-import { type OperationStep, type Scenario, type ScenarioStep } from '../../../../scenario/scenario.js';
+import type { OperationStep, Scenario, ScenarioStep } from '../../../../scenario/scenario.js';
 import { groupByKey } from '../../../../support/collections.js';
 import { isAcknowledged, isUpdateRequest } from '../../compare/serial-runs.js';
 import { listTrialRequests, trialsOf } from '../../definition/trials.js';

@@ -1,7 +1,7 @@
 import { ADAPTER_NAME } from '../../../../history/event.js';
 import type { TrafficExchange } from '../../../../history/exchange.js';
 import type { TrialRequest } from '../../../../history/trial-events.js';
-import { type OperationStep } from '../../../../scenario/scenario.js';
+import type { OperationStep } from '../../../../scenario/scenario.js';
 import { listTrialRequests, trialsOf } from '../../definition/trials.js';
 import { outlineExchange } from '../../model/caused-exchanges.js';
 import { createGroupLookup, hasWritten } from '../../model/wire-steps.js';

@@ -1,7 +1,7 @@
 import { userOfArguments } from '../../../../history/event.js';
 import type { StoreChange, StoredRow, TrialRequest } from '../../../../history/trial-events.js';
 import type { OperationCompletion, OperationRequest } from '../../../../run/clients/session.js';
-import { type OperationStep } from '../../../../scenario/scenario.js';
+import type { OperationStep } from '../../../../scenario/scenario.js';
 import { isPlainMap } from '../../../../scenario/system-file/source.js';
 import { getOrCreate } from '../../../../support/collections.js';
 import { describeTrialReply } from '../../compare/trial-results.js';

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
-import { HistoryError } from '../../../history/io/errors.js';
-import { LOG_FORMATS } from '../../../history/logs/read-log.js';
-import { createLogSource } from '../../../history/logs/source.js';
-import { transactionsOf } from '../../../history/transactions/from-history.js';
+import { HistoryError } from '../../../src/history/io/errors.js';
+import { LOG_FORMATS } from '../../../src/history/logs/read-log.js';
+import { createLogSource } from '../../../src/history/logs/source.js';
+import { transactionsOf } from '../../../src/history/transactions/from-history.js';
 
 /**
  * Valid logs to corrupt. Any input must either be read or be rejected with a valid location, and never crash the
