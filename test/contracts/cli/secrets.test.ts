@@ -54,7 +54,9 @@ function saveRun(name: string, later: object): string {
     { ...client, k: 'invoke', body: { do: 'list', ...later } },
     { ...client, k: 'fail', why: `made-up-key, made-up/form and ${PASSWORD} are wrong` },
   ];
-  const header = { ...history.header, checks: [{ name: 'compare', options: {}, named: true }] };
+  // Only a run with members has traffic.
+  const spec = { ...history.header.spec, members: { count: 2, others: [] } };
+  const header = { ...history.header, spec, checks: [{ name: 'compare', options: {}, named: true }] };
   const exchange = { protocol: 'http', connection: 1, from: 'n1', to: 'n2', start: 0, outcome: 'ok' as const };
   const files = {
     'history.jsonl': [header, ...events].map((line) => `${JSON.stringify(line)}\n`).join(''),
