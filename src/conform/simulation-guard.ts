@@ -138,9 +138,11 @@ export function createSimulationGuard(
 
 /** Returns what keeps a run from passing, in words that are equal for the same problem in another run. */
 function listProblems(report: Report): string[] {
-  const { checks, unmet, broken, because } = report;
+  const { verdict, checks, unmet, broken, because } = report;
   const obligations = (report.obligations ?? []).filter(({ what }) => what !== EXPECTED_VERDICT);
-  const isUndecided = broken === undefined && weighRun({ ...report, obligations }, {}).standing === 'unknown';
+  const { standing } = weighRun({ ...report, obligations });
+  // Other seeds make up for a run that is partial or starved.
+  const isUndecided = verdict === 'unknown' && broken === undefined && standing !== 'partial' && standing !== 'starved';
   const reason = sortObligations(obligations).find((one) => isBlocking(one) && one.cause !== 'chance');
   const ofVerdict = isUndecided ? (reason?.group ?? reason?.why ?? because) : broken;
   return [...new Set([listFindingIds(checks), unmet.map(({ where }) => where), ofVerdict ?? []].flat())];
