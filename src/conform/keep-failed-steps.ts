@@ -23,14 +23,15 @@ export function keepFailedSteps(
     .filter((run) => failsConformance(run, isExcused) && run.report.verdict === 'fail')
     .map(({ number, report }) => withSeed(suite.selected[number - 1]!.scenario, report.seed))
     .find((one) => one.steps !== undefined && !isDrivenBySection(one));
-  if (summary.host !== 'sim' && failed !== undefined)
-    return `Kept the failed scenario as ${keepFailedScenario(failed, request.saveFailures)}.`;
+  if (summary.host !== 'sim' && failed !== undefined) {
+    const comments = ['This failed in real time, so a run does not repeat exactly.'];
+    return `Kept the failed scenario as ${copyScenario(failed, request.saveFailures, failed.name, comments)}.`;
+  }
   if (!hasSuiteFailed || hasKeptFile) return undefined;
   return 'Note: no failure was kept. That needs a finding of the comparison, a failed step in real time, or a failure that was shrunk.';
 }
 
-/** Returns the path of the copy. */
-function keepFailedScenario(scenario: Scenario, folder: string): string {
-  const text = formatScenarioFor(scenario, folder, ['This failed in real time, so a run does not repeat exactly.']);
-  return writeNewFile(folder, slugify(scenario.name, MAX_NAME_LENGTH), '.yaml', text);
+/** Writes a new file that is named after `title` and begins with `comments`, and returns its path. */
+export function copyScenario(scenario: Scenario, folder: string, title: string, comments: string[]): string {
+  return writeNewFile(folder, slugify(title, MAX_NAME_LENGTH), '.yaml', formatScenarioFor(scenario, folder, comments));
 }

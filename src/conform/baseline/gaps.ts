@@ -27,8 +27,8 @@ export interface Gap {
   line: string;
   /** Set for an unmet expectation: whether its run also violates a rule. */
   expectation?: { isBesideViolation: boolean };
-  /** Set for data that does not differ in the trial that the comparison reports, so that it may show a second bug. */
-  isOfOtherTrial?: boolean;
+  /** Set for data that differs in the run, but not in the violation that it reports, so that it may show a second bug. */
+  isUnreported?: boolean;
 }
 
 /** These stand in place of a scenario. The search has no line for each seed, because its scenarios change with the node. */
@@ -47,14 +47,12 @@ export function listRunGaps(report: Report, scenario = scenarioNameOf(report.fil
   const toGap = (problem: string): Gap => ({ line: formatGap(scenario, problem) });
   const ids = listFindingIds(report.checks);
   const named = report.checks.flatMap(({ violations }) => violations).flatMap((one) => nameFindingData(one) ?? []);
-  const compared = [...new Set(named.flatMap(({ all }) => all))];
+  const withData = [...new Set(named.flatMap(({ all }) => all))];
   const reported = named.flatMap((one) => one.reported);
+  const ofRun = report.sections?.find(({ findings }) => findings)?.findings ?? withData;
   const gaps = [
-    ...ids.filter((id) => !compared.some((one) => omitFindingData(one) === id)).map(toGap),
-    ...(report.sections?.find(({ findings }) => findings)?.findings ?? compared).map((one) => ({
-      ...toGap(one),
-      isOfOtherTrial: !reported.includes(one),
-    })),
+    ...ids.filter((id) => !withData.some((one) => omitFindingData(one) === id)).map(toGap),
+    ...ofRun.map((one) => ({ ...toGap(one), isUnreported: !reported.includes(one) })),
     ...report.unmet
       .filter((step) => !followsExit(report, step))
       .map((step) => ({
@@ -78,11 +76,11 @@ export function listGapLines(gaps: readonly Gap[]): string[] {
 export function findNewGaps(gaps: readonly Gap[], { lines, listsExpectations }: Baseline): string[] {
   const unlisted = gaps.filter(({ line }) => !lines.has(line));
 
-  function hasShortLine({ line, isOfOtherTrial }: Gap): boolean {
+  function hasShortLine({ line, isUnreported }: Gap): boolean {
     const short = shorten(line).find((one) => lines.has(one));
     if (short === undefined || gaps.some((other) => other.line === short)) return false;
     const fitting = unlisted.filter((other) => shorten(other.line).includes(short));
-    return !isOfOtherTrial && new Set(fitting.map((other) => omitFindingData(other.line))).size === 1;
+    return !isUnreported && new Set(fitting.map((other) => omitFindingData(other.line))).size === 1;
   }
 
   /** In an old file, the violated rules of a run stand for its unmet expectations too. Without a violation, `missed` does. */

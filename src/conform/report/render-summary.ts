@@ -51,7 +51,7 @@ export function renderSummaryHtml(
       const quoted = lines ? `<pre>${lines.map(escapeXml).join('\n')}</pre>` : '';
       return `<li>${escapeXml(text)}${linked && ` ${linked}`}${quoted}</li>`;
     });
-    const more = link ? `<p><a href="#${link}">All statements of these trials</a></p>` : '';
+    const more = link ? `<p><a href="#${link.id}">${escapeXml(link.text)}</a></p>` : '';
     return `<h2>${escapeXml(heading)}</h2><ul>${list.join('\n')}</ul>${more}`;
   });
   return `<p>${escapeXml(describeScope(summary, added))}</p>${sections.join('')}`;

@@ -255,18 +255,19 @@ function toUntestedItem(name: string, reasons: readonly Pick<Verdict, 'reason' |
   return { name, status: uncheckable === undefined ? 'not-exercised' : 'not-checkable', why };
 }
 
-/** A part of a summary. `code` is a line to copy, and `lines` are quoted output. `link` is the ID of a part of the page that has more. */
+/** A part of a summary. `code` is a line to copy, and `lines` are quoted output. `link` leads to a part of the page that has more. */
 export interface SummarySection {
   heading: string;
   /** `href` is the path that `code` links to, with an anchor. */
   items: { text: string; code?: string; href?: string; lines?: string[] }[];
-  link?: string;
+  link?: { id: string; text: string };
 }
 
 /** The sentences with which a feature describes its own part of a summary. */
 export interface SummaryAdditions {
-  /** They begin and end the first paragraph, and have the space that joins them to it. */
+  /** Begins the first paragraph, and ends with a space. */
   lead: string;
+  /** Ends that paragraph with how much was tested, and begins with a space. */
   extent: string;
   sections: SummarySection[];
   untested: string[];

@@ -1,4 +1,5 @@
 import type { Verdict } from '../../../checkers/core/verdict.js';
+import { nameFindingData } from '../../report/explainer.js';
 import { formatUnmetExpectation } from '../../report/report.js';
 import { PLAIN_LAYOUT, type TextLayout, wrapText } from '../../report/terminal/layout.js';
 import { pluralize } from '../../support/pluralize.js';
@@ -89,8 +90,8 @@ function checkCell(name: string, { report, hasPeers }: ConformanceRun): Cell {
   const { checks, notExercised, broken } = report;
   const own = checks.filter(({ checker }) => checker === name);
   const failed = own.find(({ verdict }) => verdict === 'fail');
-  // The summary lists these findings.
-  if (failed?.violations[0]?.details?.kind === 'comparison') return { mark: 'x' };
+  // The summary lists the findings that name their data.
+  if (failed?.violations[0] && nameFindingData(failed.violations[0])) return { mark: 'x' };
   if (failed !== undefined) return { mark: 'x', reason: failed.violations[0]?.summary ?? '' };
   if (broken !== undefined) return { mark: '!' };
   // A check that the scenario names must reach a verdict, so it is undecided even if it had nothing to check.

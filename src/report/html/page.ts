@@ -86,10 +86,8 @@ export function renderHtmlReport(
   );
   const openingFault = findOpeningFault(history, explained[0]?.explanation.steps ?? []);
   const focusTime = history.time[openingFault ?? focus.at(-1) ?? 0] ?? 0;
-  const added = findExplainerJob(
-    history,
-    'renderPageParts',
-  )?.({
+  const renderParts = findExplainerJob(history, 'renderPageParts');
+  const added = renderParts?.({
     ...{ history, logs, traffic, report, opening, focusTime },
     leading: leading.map(({ violation }) => violation),
     cited: new Set(cited),

@@ -9,10 +9,10 @@ import {
 import { withSignal } from '../../../app/context.js';
 import { EXIT } from '../../../app/exit-code.js';
 import type { RunRequest } from '../../../app/options/run-request.js';
-import { formatScenarioFor } from '../../../app/scenario-files.js';
 import { isSelection } from '../../../conform/baseline/apply-baseline.js';
 import { exitCodeOfRuns, type TestedSuite } from '../../../conform/conclude-suite.js';
 import type { ConformHooks } from '../../../conform/conform-hooks.js';
+import { copyScenario } from '../../../conform/keep-failed-steps.js';
 import { listPassedScenarios } from '../../../conform/report/summary.js';
 import { runSuite } from '../../../conform/run-suite.js';
 import type { ConformanceTest } from '../../../conform/suite.js';
@@ -21,9 +21,7 @@ import { maskReportText } from '../../../history/output-masking.js';
 import { escapeTerminal } from '../../../report/escape.js';
 import { PLAIN_LAYOUT } from '../../../report/terminal/layout.js';
 import { openScenario } from '../../../run/open-scenario.js';
-import { slugify } from '../../../support/slug.js';
 import { tuneForLongSuite } from '../../../support/v8-flags.js';
-import { writeNewFile } from '../../../support/write-new-file.js';
 import { createSessionPool } from '../perform/sessions/session-pool.js';
 import { describeComparison, type SuiteFinding, summarizeComparison } from '../report/comparison.js';
 import type { DerivedSuite } from '../suite/suite.js';
@@ -34,7 +32,6 @@ import { type PlannedDerivedSuite, planDerivedSuite } from './plan-derived-suite
 import { createTrialSchedule } from './trial-schedule.js';
 
 const STEPS_KNOWN = obligate('search', 'the steps of every operation are known', 'operations');
-const MAX_NAME_LENGTH = 100;
 
 export async function runDerivedSuite(test: ConformanceTest, given: RunRequest): Promise<TestedSuite> {
   const { system, context, quietContext, hooks, deadline } = test;
@@ -126,9 +123,9 @@ function doUnknownStepsCount(tested: TestedSuite, { isDiagnostic }: DerivedSuite
 }
 
 function keepFinding(finding: SuiteFinding, folder: string): SuiteFinding {
-  const text = formatScenarioFor(openScenario(finding.file), folder, [
+  const file = copyScenario(openScenario(finding.file), folder, finding.name, [
     `${finding.name} (${maskReportText(finding.trial)})`,
     '"touchstone run" fails on this file until the bug is fixed or waived. It computes the serial runs anew.',
   ]);
-  return { ...finding, file: writeNewFile(folder, slugify(finding.name, MAX_NAME_LENGTH), '.yaml', text) };
+  return { ...finding, file };
 }

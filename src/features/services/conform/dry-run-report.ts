@@ -22,7 +22,7 @@ import { formatUncompared } from './uncompared-list.js';
 
 export interface DryRunFlags extends ConformFlags {
   dryRun?: boolean;
-  /** The flag of a later feature. */
+  /** `--workers`, whose feature this one must not import. */
   workers?: unknown;
 }
 

@@ -210,7 +210,7 @@ export function listComparisonSections({
           lines: [exception, ...(i < MAX_EXPLAINED_ERRORS ? statements : [])],
         })),
       ],
-      ...(serverErrors.length > 0 && { link: SERVER_ERRORS_ID }),
+      ...(serverErrors.length > 0 && { link: { id: SERVER_ERRORS_ID, text: 'All statements of these trials' } }),
     },
     { heading: 'WARNING, failures that did not repeat on new members', items: unrepeated.map((text) => ({ text })) },
     { heading: 'Notes', items: minor.map(toNote) },

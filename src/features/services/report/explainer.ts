@@ -9,7 +9,7 @@ import { narrateMembers, renderTrafficView } from '../../clusters/report/explain
 import { selectMemberLogSteps } from '../../clusters/report/member-log-steps.js';
 import type { ComparisonFinding } from '../compare/findings/explain-finding.js';
 import { hasTrials } from '../compare/trial-results.js';
-import { formatComparison, formatWaiverChoices } from './comparison-lines.js';
+import { formatComparison } from './comparison-lines.js';
 import { renderComparisonSection, renderServerErrorsSection } from './comparison-section.js';
 import { nameDataFindings } from './data-findings.js';
 import { createServerErrorSection, explainServerErrors, selectExceptionSteps } from './server-errors.js';
@@ -24,10 +24,7 @@ export const trialsExplainer: RunExplainer = {
   renderPageParts,
   details: {
     kind: 'comparison',
-    format: (violation, layout) => ({
-      evidence: formatComparison(violation, layout),
-      choices: formatWaiverChoices(violation),
-    }),
+    format: (violation, layout) => formatComparison(violation as ComparisonFinding, layout),
     nameData(violation) {
       const { allPaths, paths } = (violation as ComparisonFinding).details;
       const id = findingIdOf('compare', violation);
