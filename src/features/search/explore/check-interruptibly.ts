@@ -1,6 +1,5 @@
 import { tryLaunchersForRun } from '../../../run/launcher.js';
-import type { CheckedRecording } from '../../../run/simulate-in-memory.js';
-import { type checkInSimulation, checkRecording } from '../../../run/simulate-in-memory.js';
+import { type CheckedRecording, type checkInSimulation, checkRecording } from '../../../run/simulate-in-memory.js';
 import { recordInterruptibly } from '../../simulators/record-interruptibly.js';
 
 /** Like checkInSimulation, but lets the event loop run now and then. Returns undefined soon after `signal` is aborted. */

@@ -31,7 +31,5 @@ export function scenarioOfSeed({ generator, known: _, ...scenario }: ScenarioSou
 
 /** Whether each seed has a scenario of its own, which must be saved in order to run it again. */
 export function generatesScenarios(scenario: ScenarioSource): boolean {
-  const { generator } = scenario;
-  const program = programOf(scenario);
-  return generator !== undefined || program?.isGenerated === true;
+  return scenario.generator !== undefined || programOf(scenario)?.isGenerated === true;
 }

@@ -118,11 +118,8 @@ export function selectDeclaredFaults(
   kinds: readonly FaultKind[],
   choice: FaultChoice,
 ): Pick<SystemProfile, 'faultKinds' | 'operator'> {
-  const {
-    definition: { spec },
-    config,
-    host,
-  } = scenario;
+  const { config, host } = scenario;
+  const { spec } = scenario.definition;
   const members = membersOf(scenario);
   const section = members!.members;
   // A server that does not survive a crash may not survive a stop either, which can end with one.

@@ -19,10 +19,8 @@ export interface ShrinkObserver {
 
 /** Returns the first of the violated rules, given in report order, that belongs to one of the scenario's own checks. */
 export function chooseRuleToShrink(scenario: Scenario, violated: readonly string[]): string | undefined {
-  const { checks } = scenario;
-  const program = programOf(scenario);
-  if (program !== undefined) return violated[0];
-  return violated.find((rule) => withInvariantsCheck(checks).some(({ name }) => rule.startsWith(`${name}/`)));
+  if (programOf(scenario) !== undefined) return violated[0];
+  return violated.find((rule) => withInvariantsCheck(scenario.checks).some(({ name }) => rule.startsWith(`${name}/`)));
 }
 
 /** Even a short attempt removes most of a scenario. */

@@ -8,11 +8,8 @@ import type { ShrinkPass, ShrinkStrategy } from './strategy.js';
 
 /** Returns the strategy for a whole program. It removes stalls, and the lines of an input that the user did not write. */
 export function createProgramStrategy(scenario: Scenario): ShrinkStrategy {
-  const { definition } = scenario;
-  const program = programOf(scenario);
-  const inputPasses = program!.isGenerated
-    ? [createInputPass(program!.input.text, courseOf(definition)!.inputGenerator!)]
-    : [];
+  const { isGenerated, input } = programOf(scenario)!;
+  const inputPasses = isGenerated ? [createInputPass(input.text, courseOf(scenario.definition)!.inputGenerator!)] : [];
   return {
     guess: (whole, _run, tester) => tester.search(whole, 0),
     passes: [(candidate, tester) => reduceStalls(candidate, tester, 0), ...inputPasses, minimizeStalls],
