@@ -29,6 +29,8 @@ export interface Section<Plan = unknown> {
   replacesWorkload?: boolean;
   /** Whether the value has shell commands, which get the secrets that they name. */
   hasCommands?: boolean;
+  /** Whether the key marks the schedule of an earlier failure, which the user must not be advised to change. */
+  pinsSchedule?: boolean;
   /** What the section decides in place of the scenario's own keys. */
   fixed?: Partial<Pick<Scenario, 'config' | 'checks' | 'simulator'>>;
   /** Returns the names that the section adds for faults and steps. It is called before those are resolved. */
@@ -95,6 +97,10 @@ export function listPlannedRows<Row extends { name: string }>(
 /** Whether a section sends requests and injects faults that the scenario's steps and faults do not show. */
 export function isDrivenBySection(scenario: Pick<Scenario, 'plans'>): boolean {
   return listPlannedRows(scenario, SECTIONS).some(({ listRequests }) => listRequests !== undefined);
+}
+
+export function hasPinnedSchedule(scenario: Pick<Scenario, 'plans'>): boolean {
+  return listPlannedRows(scenario, SECTIONS).some(({ pinsSchedule }) => pinsSchedule);
 }
 
 export function listSectionRequests(scenario: Pick<Scenario, 'plans'>): OperationStep[] {

@@ -3,8 +3,8 @@ import { UsageError } from '../../../app/usage-error.js';
 import { isSystemCommand } from '../../../run/open-system.js';
 import type { PlannedCommand, ProgramEnvironment, TestbedSetup } from '../../../run/testbed-setup.js';
 import { type HostTraits, nodesSetup, SIMULATED_NODES } from '../../../run/testbed-setup.js';
-import { documentOf } from '../../../scenario/overrides.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import { hasPinnedSchedule } from '../../../scenario/section.js';
 import { addIfAbsent } from '../../../support/collections.js';
 import { inheritForMember } from '../../../support/inherited-variables.js';
 import { listProgramSources } from '../../../support/program-sources.js';
@@ -97,7 +97,7 @@ export function prepareSimulatedMembers(scenarios: readonly Scenario[], onNotice
     ensureNativeChoice(scenario);
     findNativeLink();
     // Other flags would change the schedule of a recorded or kept run.
-    if (scenario.isRecorded || documentOf(scenario).kept !== undefined) continue;
+    if (scenario.isRecorded || hasPinnedSchedule(scenario)) continue;
     const plan = membersOf(scenario)!;
     const advice = adviseJvmFlags(plan, scenario.config, inheritForMember(plan.members.inheritEnv));
     if (advice !== undefined && addIfAbsent(advised, advice)) onNotice(advice);

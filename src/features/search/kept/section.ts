@@ -35,6 +35,7 @@ export const keptSection: Section<KeptPlan> = {
     required: ['rule', 'nearby'],
     additionalProperties: false,
   },
+  pinsSchedule: true,
   resolve: ({ value }) => value.kept as KeptPlan,
   fromFile: withCommandsFrom,
   // A history records one schedule, and a replay must not try others.

@@ -6,7 +6,7 @@ import type { ScenarioDocument } from '../../../scenario/document.js';
 import { documentOf } from '../../../scenario/overrides.js';
 import { resolvePositiveDuration } from '../../../scenario/resolve/durations.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { planOf, type Section, type SectionContext, withPlan } from '../../../scenario/section.js';
+import { hasPinnedSchedule, planOf, type Section, type SectionContext, withPlan } from '../../../scenario/section.js';
 import { hasNativeNodes } from '../native/native-nodes.js';
 import { STALLS_SCHEMA } from './schema.js';
 
@@ -86,7 +86,7 @@ export function listUnreachedStalls(scenario: Pick<Scenario, 'plans'>, history: 
 
 /** A kept failure needs no warning, because it looks for the new place. */
 function warnUnreachedStalls(scenario: Scenario, history: History): string[] {
-  return (documentOf(scenario).kept ? [] : listUnreachedStalls(scenario, history)).map(
+  return (hasPinnedSchedule(scenario) ? [] : listUnreachedStalls(scenario, history)).map(
     (at) =>
       `no ${hasNativeNodes(scenario) ? 'thread' : 'goroutine'} stalled at ${at}; if that line has moved, change it under "stalls"`,
   );
