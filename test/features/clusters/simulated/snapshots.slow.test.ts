@@ -155,7 +155,7 @@ testNatively('the files of one command have the histories that each has alone', 
 });
 
 for (const [command, explanation] of [
-  [`${PYTHON} unsaved`, 'it has no snapshot, because the system call inotify_init cannot be saved'],
+  [`${PYTHON} unsaved`, 'it has no snapshot, because the system call rt_sigpending cannot be saved'],
   [`echo >flag; exec ${PYTHON}`, 'its snapshot ends at the system call openat /run/data/flag'],
 ])
   testNatively(`a slow start-up is explained once: ${explanation}`, async () => {

@@ -1,6 +1,9 @@
-"""A member with much state from before its first socket: startup.py HOST PORT [FLAG...]. Its reads show that state."""
+"""A member with much state from before its first socket: startup.py HOST PORT [FLAG...]. Its reads show that state.
 
-import ctypes
+It avoids ctypes, because some builds of libffi read /proc/self/status, which ends a start-up.
+"""
+
+import contextlib
 import json
 import os
 import random
@@ -20,14 +23,15 @@ if "probes" in flags:
         probe.bind(("127.0.0.1", 0))
     with socket.socket(socket.AF_UNIX) as probe:
         probe.connect_ex("/no/such/socket")
-    ctypes.CDLL(None).statfs(b"/no/such/folder", ctypes.create_string_buffer(256))
+    with contextlib.suppress(FileNotFoundError):
+        os.statvfs("/no/such/folder")
     pair = socket.socketpair()
     edges, counter = select.epoll(), os.eventfd(1)
     edges.register(counter, select.EPOLLIN | select.EPOLLET)
     assert len(edges.poll(0)) == 1
 started = int(time.time() * 1000) % 10**9 if "dated" in flags else 0
 if "unsaved" in flags:
-    ctypes.CDLL(None).inotify_init()
+    signal.sigpending()
 inode = os.stat("/usr/bin/env").st_ino
 source = open(__file__, "rb", buffering=0)
 source.read(5)
