@@ -4,7 +4,7 @@ import type { HostTraits } from './testbed-setup.js';
 
 /** Returns the traits of the host on which a system is explored, unless the user names a broker. */
 export function searchHostOf(system: System, wantsSimulation: boolean): HostTraits {
-  return testbedOf(system).setup.describeSearchHost(system, wantsSimulation);
+  return testbedOf(system).setup.describeSearchHost(wantsSimulation);
 }
 
 /** Whether a search of the system is simulated without `--sim`, so that it takes `--nats` to run in real time. */

@@ -46,7 +46,7 @@ export function startSimulation(
     throw new NotSimulableError(`${scenario.file} requires host: nats; run it without --sim`);
   const unsupported = findUnsupportedFault('sim', scenario);
   if (unsupported !== undefined) throw new NotSimulableError(`${scenario.file}: ${unsupported}`);
-  const processes = scenarioProcesses({ ...scenario, nodes: testbed.setup.listLaunchedNodes(scenario) });
+  const processes = scenarioProcesses(testbed.setup.ownLauncher ? { ...scenario, nodes: [] } : scenario);
   const launch = launcherOf(scenario).launch(scenario, processes);
   const header = createRunHeader(scenario, system, {
     run: `sim-${scenario.seed}`,
@@ -109,7 +109,7 @@ export function startSimulation(
         ...(simulator.hasHung() && { hung: true }),
         ...(simulator.output.length > 0 && { output: simulator.output }),
       };
-      return simulator.conclude(outcome, header);
+      return simulator.conclude?.(outcome, header) ?? outcome;
     },
   };
 }

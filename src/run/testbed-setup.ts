@@ -1,4 +1,3 @@
-import type { System } from '../banks/system/system.js';
 import type { FaultHost } from '../history/fault-kind-row.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { inheritForNode } from '../support/inherited-variables.js';
@@ -6,27 +5,25 @@ import { findCommandInputs, listProgramSources } from '../support/program-source
 
 /** What must be known about the programs of a testbed outside a run: to plan it, to launch them, and to explain why they did not start. */
 export interface TestbedSetup {
-  /** Returns the nodes that a launcher must start in a simulation. The testbed starts the others. */
-  listLaunchedNodes(scenario: Scenario): Scenario['nodes'];
-  /** Returns the name of the only launcher that can simulate the scenario, whatever it chooses. */
-  requiredLauncher(scenario: Pick<Scenario, 'plans'>): string | undefined;
+  /** Set if the testbed starts the nodes of a simulation itself. It names the launcher that it needs, whatever the scenario chooses. */
+  ownLauncher?: string;
   /** Returns the reason and the remedy if this machine cannot simulate any of its scenarios. */
   whyNotSimulable(): string | undefined;
   /** Whether a simulation has packets between machines. The bytes of a connection within one never reach the simulator. */
-  hasPackets(scenario: Scenario): boolean;
+  hasPackets: boolean;
   /** Whether `--nats` takes precedence over `host: sim`. */
-  mayLeaveSimulator(scenario: Pick<Scenario, 'plans'>): boolean;
-  /** Returns the phrase for a run in real time, if it is not named for its broker. */
-  describeRealTime(scenario: Pick<Scenario, 'plans'>): string | undefined;
+  mayLeaveSimulator: boolean;
+  /** The phrase for a run in real time in a report, if it is not named for its broker. */
+  whereInRealTime?: string;
   /** Throws a UserError unless the runs of one command can be performed. */
   prepare(runs: readonly { scenario: Scenario; isSimulated: boolean }[], command: PlannedCommand): void;
-  /** Throws a UserError if runs of these scenarios must not overlap. */
+  /** Throws a UserError if runs of these scenarios must not overlap. Some of them may have other testbeds. */
   ensureParallel(scenarios: readonly Scenario[]): void;
   /** Whether its runs in real time cannot overlap, because they listen on the same ports. */
   hasFixedPorts(scenario: Scenario): boolean;
   describeEnvironment(scenario: Scenario): ProgramEnvironment;
   /** See `searchHostOf`. */
-  describeSearchHost(system: System, wantsSimulation: boolean): HostTraits;
+  describeSearchHost(wantsSimulation: boolean): HostTraits;
 }
 
 /** What a search needs to know about the host of its runs. */
@@ -40,13 +37,6 @@ export interface HostTraits {
   /** Its column in FAULT_KINDS. */
   faultHost: FaultHost;
 }
-
-export const SIMULATED_NODES: HostTraits = {
-  repeatsRuns: true,
-  showsMessages: true,
-  hasCostlyRuns: false,
-  faultHost: 'simulatedNodes',
-};
 
 export interface PlannedCommand {
   /** True if other machines do the runs. */
@@ -65,16 +55,18 @@ export interface ProgramEnvironment {
 }
 
 export const nodesSetup: TestbedSetup = {
-  listLaunchedNodes: ({ nodes }) => nodes,
-  requiredLauncher: () => undefined,
   whyNotSimulable: () => undefined,
-  hasPackets: () => false,
-  mayLeaveSimulator: () => false,
-  describeRealTime: () => undefined,
+  hasPackets: false,
+  mayLeaveSimulator: false,
   prepare() {},
   ensureParallel() {},
   hasFixedPorts: () => false,
-  describeSearchHost: () => SIMULATED_NODES,
+  describeSearchHost: () => ({
+    repeatsRuns: true,
+    showsMessages: true,
+    hasCostlyRuns: false,
+    faultHost: 'simulatedNodes',
+  }),
   describeEnvironment({ nodes }) {
     const runs = nodes.flatMap(({ run }) => ('command' in run ? [run] : []));
     const listPaths = () =>

@@ -80,9 +80,9 @@ export interface Evidence {
 export interface TestbedSimulator extends Simulator {
   supervise: Supervise;
   /** Whether the programs take so long to start that the user should hear of the run at once. */
-  startsSlowly: boolean;
+  startsSlowly?: boolean;
   /** Completes the outcome of a run that is over. */
-  conclude(outcome: RunOutcome, header: Header): RunOutcome;
+  conclude?(outcome: RunOutcome, header: Header): RunOutcome;
 }
 
 /** Must be called once the caller knows whether the files of the run's processes are worth keeping. */
@@ -134,11 +134,7 @@ export const nodesTestbed: Testbed = {
   withSimulatedLimits: (scenario) => scenario,
   describeSimulation: () => ({}),
   simulate: (_scenario, options, listener) =>
-    Object.assign(createSimulator(options, listener), {
-      supervise: superviseNodes,
-      startsSlowly: false,
-      conclude: (outcome: RunOutcome) => outcome,
-    }),
+    Object.assign(createSimulator(options, listener), { supervise: superviseNodes }),
   withRealTime: (_scenario, _options, body) => body(() => ATTACHED_NODES),
   maskOutput: ({ text }) => maskSecrets(text),
   listObligations: () => [],

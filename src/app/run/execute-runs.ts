@@ -154,7 +154,7 @@ export function executeRuns(
 /** Throws UsageError if these runs must not overlap. */
 export function ensureParallel(planned: readonly PlannedRun[]): void {
   const scenarios = planned.map(({ scenario }) => scenario);
-  for (const [{ setup }, own] of Map.groupBy(scenarios, testbedOf)) setup.ensureParallel(own);
+  for (const { setup } of new Set(scenarios.map(testbedOf))) setup.ensureParallel(scenarios);
 }
 
 /** Simulations use a worker even for one job, unless they have a custom checker, which may be an object of this process. */

@@ -52,7 +52,7 @@ function chooseSimulatorOrBroker(
         `${nameOf('--sim')} cannot be combined with ${nameOf('--nats')}, because the simulator has no broker.`,
     );
   if (options.nats !== undefined) validateBroker(options.nats, '--nats');
-  if (scenario.host === 'sim' && options.nats !== undefined && !testbedOf(scenario).setup.mayLeaveSimulator(scenario))
+  if (scenario.host === 'sim' && options.nats !== undefined && !testbedOf(scenario).setup.mayLeaveSimulator)
     throw new UnsupportedHostError(
       (nameOf) => `${scenario.file} sets host: sim, so it cannot run with ${nameOf('--nats')}.`,
     );
@@ -100,7 +100,7 @@ export function describeHostChoice(host: HostChoice, scenario?: LaunchedScenario
   if (host.kind === 'sim') return (scenario ? launcherOf(scenario) : builtInLauncher).where;
   if (host.external !== undefined)
     return `${describeHostChoice({ kind: 'nats', broker: host.broker })} with external ${host.external.nodes.join(', ')}`;
-  const phrase = scenario && testbedOf(scenario).setup.describeRealTime(scenario);
+  const phrase = scenario && testbedOf(scenario).setup.whereInRealTime;
   if (phrase !== undefined) return phrase;
   if (scenario !== undefined && !needsBroker(scenario)) return 'over stdio';
   if (host.broker === 'embedded') return 'on the embedded broker';

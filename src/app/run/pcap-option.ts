@@ -19,7 +19,7 @@ export function ensurePcapPossible(
     throw new UsageError(
       (nameOf) => `${nameOf('--pcap')} captures the simulator's network, so it requires ${nameOf('--sim')}.`,
     );
-  if (!testbedOf(scenario).setup.hasPackets(scenario)) throw noSocketsError(scenario.system);
+  if (!testbedOf(scenario).setup.hasPackets) throw noSocketsError(scenario.system);
   ensureOutputFile('--pcap', file, 'pcap');
 }
 

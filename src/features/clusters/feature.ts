@@ -8,13 +8,14 @@ import { outsideSection } from './outside/section.js';
 import { membersExplainer } from './report/explainer.js';
 import { initDatabase, initTemplate } from './starters/init-flags.js';
 import { membersTestbed } from './testbed/members-testbed.js';
+import { outsideTestbed } from './testbed/outside-testbed.js';
 
 export const clustersFeature: Feature = {
   name: 'clusters',
   explainers: [membersExplainer],
   systemSections: [membersSystemSection, outsideSystemSection],
   sections: [membersSection, outsideSection],
-  testbeds: [membersTestbed],
+  testbeds: [membersTestbed, outsideTestbed],
   faults: [
     outsideCommand,
     proxyCut,

@@ -10,16 +10,9 @@ import { isDrivenBySection } from '../../../scenario/section.js';
 import { withErrorPath } from '../../../support/error-path.js';
 import { membersOf } from '../members/section.js';
 import { serializeTraffic, TRAFFIC_FILE } from '../traffic/traffic-file.js';
-import { createTrafficCapture, type TrafficCapture } from './traffic-capture.js';
-
-/** Returns undefined if there is nothing to capture. */
-export function startTrafficCapture(scenario: Scenario): TrafficCapture | undefined {
-  return membersOf(scenario) ? createTrafficCapture() : undefined;
-}
 
 /** Whether the members' connections must be decoded during the run. A live run may get any step later. */
 export function needsDecodedTraffic(scenario: Scenario): boolean {
-  if (membersOf(scenario) === undefined) return false;
   if (scenario.definition?.spec.delivery?.subjects !== undefined || tracksBackgroundWork(scenario)) return true;
   if (mayLoseRequests(scenario)) return true;
   return scenario.live !== undefined || isDrivenBySection(scenario) || listWirePatterns(scenario).length > 0;

@@ -28,7 +28,8 @@ export const outsideSection: Section<OutsidePlan> = {
     return { outside };
   },
   resolve: (document, { system }) => planOutside(document, system),
-  testbed: 'members',
+  // The section `members` comes first, so its testbed takes precedence.
+  testbed: 'outside',
 };
 
 export const outsideOf = (scenario: Pick<Scenario, 'plans'>) => planOf(scenario, outsideSection);

@@ -1,5 +1,4 @@
 import { LONG_SILENCE } from '../../../../checkers/analysis/thresholds.js';
-import { traitsOf } from '../../../history/traits.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { isDrivenBySection } from '../../../scenario/section.js';
 import { clusterOf } from '../adapter/api/members.js';
@@ -23,13 +22,12 @@ export function withPatientClients(scenario: Scenario): Scenario {
   const isProbe = source.generated === true && scenario.workload === undefined;
   // What looks like the silence of a console may be a wrong pattern, however long it lasts.
   const isConsole = clusterOf(definition)?.members.terminal === true;
-  if (!traitsOf(definition.spec).hasShortTimeout || isConsole || isStated || mayHaveFaults || isProbe) return scenario;
+  if (isConsole || isStated || mayHaveFaults || isProbe) return scenario;
   const timeout = Math.ceil(TIMEOUT_PER_SILENCE * (limits.patience ?? LONG_SILENCE));
   return { ...scenario, limits: { ...limits, timeout: Math.max(timeout, limits.timeout) } };
 }
 
 /** A console cannot drop a request, and a slow member is still working on it. */
 export function queuesRequests({ definition, limits }: Scenario): boolean {
-  if (clusterOf(definition)?.members.terminal === true) return true;
-  return traitsOf(definition.spec).hasAdapterErrors && limits.timeout > USUAL_TIMEOUT;
+  return clusterOf(definition)?.members.terminal === true || limits.timeout > USUAL_TIMEOUT;
 }

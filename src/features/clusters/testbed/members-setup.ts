@@ -1,8 +1,6 @@
-import { resolve } from 'node:path';
 import { UsageError } from '../../../app/usage-error.js';
 import { isSystemCommand } from '../../../run/open-system.js';
-import type { PlannedCommand, ProgramEnvironment, TestbedSetup } from '../../../run/testbed-setup.js';
-import { type HostTraits, nodesSetup, SIMULATED_NODES } from '../../../run/testbed-setup.js';
+import type { HostTraits, PlannedCommand, ProgramEnvironment, TestbedSetup } from '../../../run/testbed-setup.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { hasPinnedSchedule } from '../../../scenario/section.js';
 import { addIfAbsent } from '../../../support/collections.js';
@@ -11,16 +9,15 @@ import { listProgramSources } from '../../../support/program-sources.js';
 import { whyNoSimulator } from '../../simulators/native/availability.js';
 import { findNativeLink } from '../../simulators/native/build.js';
 import type { MembersPlan } from '../adapter/api/members.js';
-import { clusterOf, listMemberGroups } from '../adapter/api/members.js';
+import { listMemberGroups } from '../adapter/api/members.js';
 import { membersOf } from '../members/section.js';
-import { outsideOf } from '../outside/section.js';
 import { ensureMembersRunnable } from '../setup/member-setup.js';
 import { ensureMembersSimulable } from '../setup/missing-simulator.js';
 import { occupiesFixedPorts } from '../setup/proxy-use.js';
 import { adviseJvmFlags } from '../simulated/jvm-advice.js';
 import { findTemplateInputs } from '../simulated/member-inputs.js';
+import { addOutsideEnvironment, outsideTestbed } from './outside-testbed.js';
 
-/** An outside system without `members` has ordinary nodes. */
 const REAL_SERVERS: HostTraits = {
   repeatsRuns: false,
   showsMessages: false,
@@ -36,19 +33,16 @@ const SIMULATED_SERVERS: HostTraits = {
 };
 
 export const membersSetup: TestbedSetup = {
+  ...outsideTestbed.setup,
   // Members are simulated only on request.
-  describeSearchHost: (system, wantsSimulation) =>
-    clusterOf(system) === undefined ? SIMULATED_NODES : wantsSimulation ? SIMULATED_SERVERS : REAL_SERVERS,
-  listLaunchedNodes: (scenario) => (membersOf(scenario) ? [] : scenario.nodes),
-  requiredLauncher: (scenario) => membersOf(scenario) && 'native',
+  describeSearchHost: (wantsSimulation) => (wantsSimulation ? SIMULATED_SERVERS : REAL_SERVERS),
+  ownLauncher: 'native',
   whyNotSimulable: whyNoSimulator,
-  hasPackets: (scenario) => membersOf(scenario) !== undefined,
-  mayLeaveSimulator: (scenario) => membersOf(scenario) !== undefined,
-  describeRealTime: (scenario) => membersOf(scenario) && 'on real servers',
+  hasPackets: true,
+  mayLeaveSimulator: true,
+  whereInRealTime: 'on real servers',
   prepare(runs, { isRemote, onNotice }) {
-    const simulated = runs.flatMap(({ scenario, isSimulated }) =>
-      isSimulated && membersOf(scenario) ? [scenario] : [],
-    );
+    const simulated = runs.flatMap(({ scenario, isSimulated }) => (isSimulated ? [scenario] : []));
     if (!isRemote) {
       simulated.forEach(ensureMembersSimulable);
       // The scenarios of a suite share their system.
@@ -57,27 +51,9 @@ export const membersSetup: TestbedSetup = {
     }
     prepareSimulatedMembers(simulated, onNotice);
   },
-  ensureParallel(scenarios) {
-    const sharing = scenarios.filter((scenario) => (outsideOf(scenario) ?? membersOf(scenario))?.parallel === false);
-    if (sharing.length > 1)
-      throw new UsageError(
-        (nameOf) =>
-          `${sharing[0]!.file} uses an outside system, which parallel runs would share and reset for each other. Pass ${nameOf('--jobs')} 1, or set "parallel: true" under "outside" if each setup creates a system of its own.`,
-      );
-  },
   hasFixedPorts: occupiesFixedPorts,
-  describeEnvironment(scenario) {
-    const plan = membersOf(scenario);
-    const own = plan ? describeMemberEnvironment(plan, scenario.config) : nodesSetup.describeEnvironment(scenario);
-    const { environment = {}, setup } = outsideOf(scenario) ?? {};
-    const added = Object.fromEntries(Object.entries(environment).filter(([, value]) => value));
-    const scripts = setup?.text.split(/\s+/).map((word) => resolve(setup.folder, word)) ?? [];
-    return {
-      ...own,
-      given: own.given.map((variables) => ({ ...variables, ...added })),
-      listSources: () => [...own.listSources(), ...scripts],
-    };
-  },
+  describeEnvironment: (scenario) =>
+    addOutsideEnvironment(describeMemberEnvironment(membersOf(scenario)!, scenario.config), scenario),
 };
 
 function describeMemberEnvironment(plan: MembersPlan, config: Scenario['config']): ProgramEnvironment {

@@ -1,16 +1,16 @@
 import { faultImpactOf, scenarioFaultsOf } from '../../../../checkers/core/exercise/faults.js';
 import { type Obligation, obligate } from '../../../../checkers/core/obligations/obligation.js';
 import type { History } from '../../../history/history.js';
-import { type HostNeeds, nodesTestbed, type Testbed } from '../../../run/testbed.js';
+import type { HostNeeds, Testbed } from '../../../run/testbed.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import type { NetworkTap } from '../../simulators/network/tap.js';
 import { findUnsupportedMemberFault, whyOnlySimulated } from '../members/requirements.js';
 import { membersOf } from '../members/section.js';
-import { maskOutsideSource } from '../outside/recorded-source.js';
 import { outsideOf } from '../outside/section.js';
 import { actsOnTraffic, needsProxies, whyNoProxies } from '../setup/proxy-use.js';
 import { queuesRequests, withPatientClients } from './member-timeouts.js';
 import { membersSetup } from './members-setup.js';
+import { outsideTestbed } from './outside-testbed.js';
 import { describeMemberSimulation, simulateMembers } from './simulate-members.js';
 import { openTrafficEvidence } from './traffic-evidence.js';
 
@@ -25,36 +25,32 @@ declare module '../../../run/result.js' {
   }
 }
 
-/** Unmodified servers, which Touchstone starts as `members` or finds `outside`. The run's nodes are their adapters. */
+/** Unmodified servers, which Touchstone starts. The run's nodes are their adapters. The scenario may have an `outside` too. */
 export const membersTestbed: Testbed = {
-  ...nodesTestbed,
+  ...outsideTestbed,
   name: 'members',
   setup: membersSetup,
   needsRecordedCommands: (scenario, isSimulated) => outsideOf(scenario) !== undefined || !isSimulated,
   whyUnsupported,
   openEvidence: openTrafficEvidence,
-  maskSource: maskOutsideSource,
   queuesRequests,
   withSimulatedLimits: withPatientClients,
   describeSimulation: describeMemberSimulation,
   simulate: simulateMembers,
-  withRealTime: async (...args) => (await import('./real-members.js')).withRealMembers(...args),
   listObligations: requireReachedSteps,
 };
 
 function whyUnsupported(...[scenario, host, checkFaults]: Parameters<Testbed['whyUnsupported']>): string | undefined {
   const outside = outsideOf(scenario);
-  const members = membersOf(scenario);
-  if (host === 'sim') {
-    if (outside === undefined) return checkFaults();
-    return members === undefined
-      ? 'an outside system cannot be simulated, because it runs in real time. Run the scenario without --sim, or explore it with --nats.'
+  if (host === 'sim')
+    return outside === undefined
+      ? checkFaults()
       : 'the commands, variables and proxies under "outside" exist only in real time. Remove them, or run the scenario without --sim.';
-  }
   return (
     (host === 'nats' ? whyTrafficIsHidden(scenario) : undefined) ??
     checkFaults(outside && 'Remove it') ??
-    (members && (whyOnlySimulated(members) ?? findUnsupportedMemberFault(scenario, scenario.faults)))
+    whyOnlySimulated(membersOf(scenario)!) ??
+    findUnsupportedMemberFault(scenario, scenario.faults)
   );
 }
 

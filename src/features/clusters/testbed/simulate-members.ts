@@ -14,7 +14,8 @@ import { describeNativeInputs } from '../../simulators/native/native-inputs.js';
 import { listNativeCommands } from '../../simulators/native/native-nodes.js';
 import type { NetworkListener } from '../../simulators/network/network-listener.js';
 import { joinTaps } from '../../simulators/network/tap.js';
-import { mayLoseRequests, needsDecodedTraffic, startTrafficCapture } from '../capture/run-tap.js';
+import { mayLoseRequests, needsDecodedTraffic } from '../capture/run-tap.js';
+import { createTrafficCapture } from '../capture/traffic-capture.js';
 import { findAdapterNeeds } from '../members/adapter-needs.js';
 import { epochOfDate } from '../members/member-date.js';
 import { membersOf } from '../members/section.js';
@@ -24,9 +25,10 @@ import { explainCertificateDate } from '../supervision/certificate-date.js';
 import { type MemberParticipants, superviseMembers } from './member-participants.js';
 
 export function describeMemberSimulation(scenario: Scenario): ReturnType<Testbed['describeSimulation']> {
-  const date = membersOf(scenario)?.members.date;
+  const plan = membersOf(scenario)!;
+  const { date } = plan.members;
   return {
-    native: describeNativeInputs(findMemberInputs(membersOf(scenario)!, scenario.config), listNativeClients(scenario)),
+    native: describeNativeInputs(findMemberInputs(plan, scenario.config), listNativeClients(scenario)),
     adapterSimulator: chooseAdapterSimulator(scenario),
     timerSlack: chooseTimerSlack(scenario),
     ...(date && { date }),
@@ -43,13 +45,13 @@ export function simulateMembers(
   listener: HostListener,
 ): TestbedSimulator {
   const plan = membersOf(scenario)!;
-  const capture = capturesTraffic ? startTrafficCapture(scenario) : undefined;
+  const capture = capturesTraffic ? createTrafficCapture() : undefined;
   let supervised: Supervised;
   const simulator = createClusterSimulator(
     {
       plan,
       config: scenario.config,
-      adapterSimulator: chooseAdapterSimulator(scenario)!,
+      adapterSimulator: chooseAdapterSimulator(scenario),
       machine: { timerSlack: chooseTimerSlack(scenario), snapshots },
       ...findAdapterNeeds(scenario),
     },
@@ -108,12 +110,8 @@ function wrapListener(listener: HostListener, current: () => Supervised): Networ
   };
 }
 
-/**
- * Returns what runs the adapter of simulated members, or undefined without members. A refusal by the Node.js link starts the run
- * again, which a live run cannot do.
- */
-function chooseAdapterSimulator(scenario: Scenario): AdapterSimulator | undefined {
-  if (membersOf(scenario) === undefined) return undefined;
+/** Returns what runs the adapter. A refusal by the Node.js link starts the run again, which a live run cannot do. */
+function chooseAdapterSimulator(scenario: Scenario): AdapterSimulator {
   const isAutomatic = isAutomaticSimulator(scenario) && membersOf(scenario)!.members.adapterSimulator !== 'native';
   return isAutomatic && scenario.live === undefined ? 'portable' : 'native';
 }
@@ -121,10 +119,7 @@ function chooseAdapterSimulator(scenario: Scenario): AdapterSimulator | undefine
 /** Slack hides what depends on fine timing, so some seeds have only as much as Linux has by default. */
 const TIMER_SLACKS = [50e3, 8e6, 8e6, 8e6, 8e6];
 
-/** Returns how late the timers of simulated members may expire, in ns, or undefined without members. */
-function chooseTimerSlack(scenario: Scenario): number | undefined {
-  const { seed, limits } = scenario;
-  const members = membersOf(scenario);
-  if (members === undefined) return undefined;
+/** Returns how late the timers of simulated members may expire, in ns. */
+function chooseTimerSlack({ seed, limits }: Scenario): number {
   return limits.timerSlack ?? TIMER_SLACKS[Math.floor(keyedRandom(seed, 'timer slack', '')(0) * TIMER_SLACKS.length)];
 }

@@ -3,14 +3,15 @@ import type { Testbed } from '../../../run/testbed.js';
 import { isDrivenBySection } from '../../../scenario/section.js';
 import { joinTaps } from '../../simulators/network/tap.js';
 import { openPcapFile } from '../capture/pcap-file.js';
-import { omitStateTraffic, startTrafficCapture, writeTraffic } from '../capture/run-tap.js';
+import { omitStateTraffic, writeTraffic } from '../capture/run-tap.js';
+import { createTrafficCapture } from '../capture/traffic-capture.js';
 import { chooseProxyUse } from '../setup/proxy-use.js';
 
 /** Captures the members' traffic. Decoding is costly, so the traffic is saved only if it has something to explain. */
 export const openTrafficEvidence: Testbed['openEvidence'] = (scenario, { tap, pcap, keepsTraffic }, source) => {
   const isCaptured =
     source === 'sim' || (source === 'nats' && chooseProxyUse(scenario, tap !== undefined) !== undefined);
-  const capture = isCaptured ? startTrafficCapture(scenario) : undefined;
+  const capture = isCaptured ? createTrafficCapture() : undefined;
   const pcapFile = source === 'sim' && pcap !== undefined ? openPcapFile(pcap) : undefined;
   return {
     options: { captureTap: joinTaps(capture?.tap, pcapFile?.tap) },

@@ -1,4 +1,3 @@
-import type { RunOutcome } from '../../../run/result.js';
 import { type Supervise, superviseNodes } from '../../../run/runner/participants.js';
 import { ATTACHED_NODES, nodesTestbed, type Testbed } from '../../../run/testbed.js';
 import { nodesSetup } from '../../../run/testbed-setup.js';
@@ -15,16 +14,12 @@ import type { WholeProgram } from './whole-program.js';
 export const programTestbed: Testbed = {
   ...nodesTestbed,
   name: 'program',
-  setup: { ...nodesSetup, describeRealTime: () => 'in real time' },
+  setup: { ...nodesSetup, whereInRealTime: 'in real time' },
   // Only its input describes the bank.
   describeBank: () => ({ accounts: {} }),
   simulate(scenario, options, listener) {
     const simulator = createProgramSimulator(scenario.nodes[0]!.id, wholeProgramOf(scenario), options, listener);
-    return Object.assign(simulator, {
-      supervise: superviseAlone(simulator.program),
-      startsSlowly: false,
-      conclude: (outcome: RunOutcome) => outcome,
-    });
+    return Object.assign(simulator, { supervise: superviseAlone(simulator.program) });
   },
   async withRealTime(scenario, { folder }, body) {
     const { openRealProgram } = await import('./hosts/real-program.js');

@@ -13,8 +13,7 @@ export function runsNatively({ simulator }: Pick<Scenario, 'simulator'>, run: No
 /** Returns whether a simulation of the scenario needs the native link. */
 export function hasNativeNodes(scenario: Pick<Scenario, 'simulator' | 'nodes' | 'plans'>): boolean {
   return (
-    testbedOf(scenario).setup.requiredLauncher(scenario) === 'native' ||
-    scenario.nodes.some(({ run }) => runsNatively(scenario, run))
+    testbedOf(scenario).setup.ownLauncher === 'native' || scenario.nodes.some(({ run }) => runsNatively(scenario, run))
   );
 }
 
