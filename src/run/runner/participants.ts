@@ -14,8 +14,8 @@ import type { RunContext } from './run-context.js';
 export interface Participants {
   /** Must lead to `supervisor.startAll`, or else to the end of the run. */
   start(): void;
-  /** Returns whether `start` is still busy with what must precede the nodes. A run in real time that ends then has not started. */
-  isPreparing(): boolean;
+  /** Returns a progress text while `start` is busy with what must precede the nodes. A run in real time that ends then has not started. */
+  describePreparation(): string | undefined;
   /** Called when the workload begins. */
   begin(): void;
   listRunning(): string[];
@@ -79,7 +79,7 @@ const NO_HIDDEN_WORK: HiddenWork = {
 
 export const superviseNodes: Supervise = ({ header, host, scenario }, parts) => ({
   start: () => parts().supervisor.startAll(),
-  isPreparing: () => false,
+  describePreparation: () => undefined,
   begin() {},
   listRunning: () => header.nodes.filter(parts().supervisor.isAlive),
   faults: NO_FAULT_SURFACE,

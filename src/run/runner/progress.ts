@@ -10,7 +10,7 @@ export interface RunProgress {
   open: number;
   /** Undefined if the driver does not know the total in advance. */
   planned: number | undefined;
-  /** See ClientDriver.stage. */
+  /** See ClientDriver.stage and Participants.describePreparation. */
   stage?: string | undefined;
   /** The nodes that the run is waiting for. */
   awaited: readonly string[];
@@ -27,9 +27,7 @@ export function formatRunProgress({ phase, completed, open, planned, stage, awai
       : `${completed} of ${planned} operations`;
   switch (phase) {
     case 'starting':
-      // The members of a cluster start before any node.
-      if (nodes === '') return 'starting the members';
-      return `waiting for ${nodes} to start`;
+      return nodes === '' ? (stage ?? 'starting') : `waiting for ${nodes} to start`;
     case 'working':
       return `${operations}${stage === undefined ? '' : ` (${stage})`}${nodes === '' ? '' : `, waiting for ${nodes}`}`;
     case 'settling': {

@@ -32,7 +32,7 @@ export interface Runner {
   /** Stops the run and records it as unsettled. If called before `start`, it takes effect then. */
   abort(problem: string): void;
   phase(): RunPhase;
-  /** See Participants. */
+  /** See Participants.describePreparation. */
   isPreparing(): boolean;
   /** Returns whether the history has been sealed. */
   finished(): boolean;
@@ -175,7 +175,7 @@ export function createRunner(options: RunnerOptions): Runner {
     start,
     abort,
     phase: () => phase,
-    isPreparing: () => active?.components.participants.isPreparing() === true,
+    isPreparing: () => active?.components.participants.describePreparation() !== undefined,
     finished: () => phase === 'finished',
     progress: () => progressOf(active!),
     flush() {
@@ -188,7 +188,7 @@ export function createRunner(options: RunnerOptions): Runner {
 }
 
 function progressOf({ run, components, driver }: ActiveRun): RunProgress {
-  const { nodes, clientProcesses, clients, relay } = components;
+  const { nodes, clientProcesses, clients, relay, participants } = components;
   const phase = run.phase();
   return {
     phase,
@@ -196,7 +196,7 @@ function progressOf({ run, components, driver }: ActiveRun): RunProgress {
     completed: clients.completedCount(),
     open: clients.openCount(),
     planned: driver.plannedOperations,
-    stage: driver.stage?.(),
+    stage: phase === 'starting' ? participants.describePreparation() : driver.stage?.(),
     awaited: [...nodes, ...clientProcesses.keys()].filter((id) => PHASE_HANDLERS[phase].isWaitingFor(components, id)),
     inFlight: relay.inFlight(),
   };

@@ -86,7 +86,7 @@ export function superviseMembers(
       wireFaults = createWireFaults(relay);
       members.startAll(supervisor.startAll);
     },
-    isPreparing: () => !members.hasStarted(),
+    describePreparation: () => (members.hasStarted() ? undefined : 'starting the members'),
     begin: members.watchLeaders,
     listRunning: members.listRunning,
     faults: {
