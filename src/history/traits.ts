@@ -44,8 +44,6 @@ function participantTraits(hasMembers: boolean) {
     hasShortTimeout: hasMembers,
     /** Whether a fault ends only when its targets have recovered. Otherwise a restarted node must still answer `init`. */
     faultsAwaitRecovery: hasMembers,
-    /** Whether a server may get requests before it can serve them. A node first answers `init`. */
-    mayListenEarly: hasMembers,
     /** Whether threads stall unless a scenario turns that off. Stalls make a large server several times slower. */
     stallsByDefault: !hasMembers,
     /** Whether simulated timers may expire late. See `limits.timerSlack`. */

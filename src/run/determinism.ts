@@ -6,14 +6,15 @@ import { simulate } from '../run/simulate.js';
 import { withSimulator } from '../scenario/overrides.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { withActivity } from '../support/activity.js';
-import type { Divergence } from './divergence.js';
-import { firstDivergence } from './divergence.js';
+import { type Divergence, firstDivergence } from './divergence.js';
 import { discardLaunchedProcesses, launcherOf } from './launcher.js';
 import type { TestbedOptions } from './result.js';
 import { recordInSimulation } from './simulate-in-memory.js';
 import { testbedOf } from './testbed.js';
 import { hasUserPrograms } from './user-programs.js';
 
+/** The number of seeds that a report names for one finding. */
+export const MAX_SEEDS_PER_FINDING = 3;
 /** One run in this many is repeated. */
 const SAMPLE_INTERVAL = 50;
 /** The sample of runs with episodes. These seeds are among the `shortRuns` of generated scenarios. */
@@ -116,5 +117,3 @@ function repeatStart(scenario: Scenario, history: Uint8Array, events: number) {
   const startOf = (all: readonly string[]) => Buffer.from(all.slice(0, events).join('\n'));
   return firstDivergence(startOf(lines), startOf(splitHistoryLines(repeated)));
 }
-
-export const MAX_SEEDS_PER_FINDING = 3;

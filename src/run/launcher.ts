@@ -4,8 +4,7 @@ import { LinkLimitError, NotSimulableError } from '../hosts/sim/not-simulable-er
 import type { SimulatorOptions } from '../hosts/sim/simulator.js';
 import { withSimulator } from '../scenario/overrides.js';
 import type { NodeRun, PlannedNode, Scenario } from '../scenario/scenario.js';
-import type { SimulatorChoice } from '../scenario/simulator-choice.js';
-import { isAutomaticSimulator } from '../scenario/simulator-choice.js';
+import { isAutomaticSimulator, type SimulatorChoice } from '../scenario/simulator-choice.js';
 import { redactUrls } from '../support/redact.js';
 import type { Divergence } from './divergence.js';
 import { builtInProgram, hasUserPrograms } from './user-programs.js';

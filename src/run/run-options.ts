@@ -23,7 +23,7 @@ export interface ScenarioRunOptions extends TestbedOptions {
   onJoin?(event: JoinEvent): void;
   /** Aborts the run. Its history is sealed as unsettled. */
   signal?: AbortSignal;
-  /** This run as a worker or a longer run has performed it. It is saved, and not performed again. */
+  /** Set if the run has been performed elsewhere, as by a worker. It is then only saved and checked. */
   recorded?: RecordedSimulation | undefined;
 }
 

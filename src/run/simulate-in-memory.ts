@@ -1,13 +1,11 @@
 import type { TimeBudget } from '../../checkers/core/checker.js';
 import type { History } from '../history/history.js';
 import { parseHistory } from '../history/io/read.js';
-import type { MemoryRecorder } from '../history/io/recorder/memory-recorder.js';
-import { createMemoryRecorder } from '../history/io/recorder/memory-recorder.js';
+import { createMemoryRecorder, type MemoryRecorder } from '../history/io/recorder/memory-recorder.js';
 import { memorySink } from '../history/io/recorder/sinks.js';
 import type { SimulatorOptions } from '../hosts/sim/simulator.js';
 import type { Scenario } from '../scenario/scenario.js';
-import type { CheckOverrides } from './check-run.js';
-import { checkRun } from './check-run.js';
+import { type CheckOverrides, checkRun } from './check-run.js';
 import { tryLaunchersForRun } from './launcher.js';
 import type { RunOutcome, RunResult, TestbedOptions } from './result.js';
 import { simulate, startSimulation } from './simulate.js';

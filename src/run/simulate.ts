@@ -15,8 +15,7 @@ import { sinkRecorderFactory } from './recording.js';
 import type { RunOutcome, TestbedOptions } from './result.js';
 import { createRunner, type Runner, type RunnerOptions } from './runner/runner.js';
 import { RunInterruptedError, watchSimulation } from './simulation-watch.js';
-import type { TestbedSimulator } from './testbed.js';
-import { testbedOf } from './testbed.js';
+import { type TestbedSimulator, testbedOf } from './testbed.js';
 import { findUnsupportedFault } from './unsupported-faults.js';
 
 /** A simulated run that its caller advances. */

@@ -1,7 +1,6 @@
 import type { System } from '../banks/system/system.js';
 import type { NodeProgram } from '../hosts/node-api/program.js';
-import type { NodeRun } from '../scenario/scenario.js';
-import { isPeer, type Scenario } from '../scenario/scenario.js';
+import { isPeer, type NodeRun, type Scenario } from '../scenario/scenario.js';
 
 /** Returns the commands that the scenario's nodes and clients run. It is empty if all of them are built in. */
 export function userCommandsOf({ nodes, client }: Pick<Scenario, 'nodes' | 'client'>): string[][] {

@@ -32,5 +32,5 @@ export function tuneForLongSuite(): void {
     setFlagsFromString(flag);
 }
 
-/** The flags without which Node.js cannot load the link. */
+/** The flags without which Node.js cannot load the simulator's link for Node.js programs. */
 export const NODE_LINK_FLAGS = ['--experimental-vm-modules', '--experimental-import-meta-resolve'];

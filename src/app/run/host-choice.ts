@@ -1,8 +1,7 @@
 import type { ExternalNodes } from '../../hosts/process/join/external-nodes.js';
 import { parseBrokerChoice } from '../../nats/open-broker.js';
 import { needsBroker, stdioNodesOf } from '../../run/header.js';
-import type { LaunchedScenario } from '../../run/launcher.js';
-import { builtInLauncher, launcherOf } from '../../run/launcher.js';
+import { builtInLauncher, type LaunchedScenario, launcherOf } from '../../run/launcher.js';
 import { testbedOf } from '../../run/testbed.js';
 import { findUnsupportedFault } from '../../run/unsupported-faults.js';
 import type { Scenario } from '../../scenario/scenario.js';

@@ -1,9 +1,10 @@
+/** Tries the next launcher for the work of a whole command. See `Launcher`. */
+
 import { basename } from 'node:path';
 import { LinkLimitError } from '../../hosts/sim/not-simulable-error.js';
 import type { Report } from '../../report/report.js';
 import { scenarioProcesses } from '../../run/header.js';
-import type { CommandRun } from '../../run/launcher.js';
-import { launcherOf, tryLaunchers } from '../../run/launcher.js';
+import { type CommandRun, launcherOf, tryLaunchers } from '../../run/launcher.js';
 import { recordInSimulation } from '../../run/simulate-in-memory.js';
 import { userCommandsOf } from '../../run/user-programs.js';
 import { withSimulator } from '../../scenario/overrides.js';
@@ -16,8 +17,6 @@ import type { AppContext } from '../context.js';
 import type { RunRequest } from '../options/run-request.js';
 import { UsageError } from '../usage-error.js';
 import type { HostChoice } from './host-choice.js';
-
-/** Tries the next launcher for the work of a whole command. See `Launcher`. */
 
 /**
  * Returns a function that prepares the user's programs for their host, before any run or worker starts. It returns the scenario,

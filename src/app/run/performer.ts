@@ -35,7 +35,7 @@ export interface PendingRun {
 
 export interface PerformedRun {
   result: RunResult;
-  /** Those that the run has had. */
+  /** The options with which it was performed, including those that a performer has added. */
   options: ScenarioRunOptions;
   /** Set if another repetition would show nothing new. */
   isConfirmed: boolean;

@@ -1,6 +1,5 @@
 import { advanceInSlices } from '../../run/simulate.js';
-import type { Recording, RecordingOptions } from '../../run/simulate-in-memory.js';
-import { startRecording } from '../../run/simulate-in-memory.js';
+import { type Recording, type RecordingOptions, startRecording } from '../../run/simulate-in-memory.js';
 import type { InterruptedRun } from '../../run/simulation-watch.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { yieldToEventLoop } from '../../support/real-timers.js';

@@ -4,13 +4,13 @@ import { quoteForSh } from '../../../support/quote-for-sh.js';
 import { addSecrets, addSecretVariables } from '../../../support/redact.js';
 import { listFixedPorts, requestLoopbackPorts } from '../adapter/api/member-ports.js';
 import { expandMemberTemplate, type TemplateScope } from '../adapter/api/member-template.js';
-import type { MembersPlan } from '../adapter/api/members.js';
 import {
   type Cluster,
   LOGIN_KEYS,
   listExportedVariables,
   type Member,
   type MemberGroupSection,
+  type MembersPlan,
   nameGroupMembers,
   withShards,
 } from '../adapter/api/members.js';

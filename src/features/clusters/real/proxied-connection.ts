@@ -3,8 +3,12 @@ import type { SocketAddress, TcpSegment } from '../../simulators/network/packets
 import { createPartialRequests, type PartialRequestPorts } from '../../simulators/network/partial-requests.js';
 import { createReplyWatch, type ReplyingMachine } from '../../simulators/network/reply-loss.js';
 import type { NetworkTap } from '../../simulators/network/tap.js';
-import type { WireMessage } from '../../simulators/network/wire.js';
-import { decideWrite, listAnsweredRequests, type WireListener } from '../../simulators/network/wire.js';
+import {
+  decideWrite,
+  listAnsweredRequests,
+  type WireListener,
+  type WireMessage,
+} from '../../simulators/network/wire.js';
 import { createLiveDecoders, KNOWN_PROTOCOLS } from '../capture/live-decoding.js';
 import { createTurnReader } from '../traffic/turns.js';
 import type { ConnectionFilter } from './tcp-proxy.js';

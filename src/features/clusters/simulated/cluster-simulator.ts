@@ -3,8 +3,11 @@ import { ADAPTER_NAME } from '../../../history/event.js';
 import type { AdapterSimulator } from '../../../history/header.js';
 import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
 import { bindToCurrentCore } from '../../../support/shared-core.js';
-import type { MachineSimulator, MachineSimulatorOptions } from '../../simulators/machine-simulator.js';
-import { createMachineSimulator } from '../../simulators/machine-simulator.js';
+import {
+  createMachineSimulator,
+  type MachineSimulator,
+  type MachineSimulatorOptions,
+} from '../../simulators/machine-simulator.js';
 import type { NativeServer } from '../../simulators/native/program.js';
 import { NATIVE_DATA_FOLDER } from '../../simulators/native/settings.js';
 import type { NetworkLayout, PortForward } from '../../simulators/network/layout.js';

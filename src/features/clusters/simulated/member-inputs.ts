@@ -6,8 +6,7 @@ import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import type { ProgramInputs } from '../../../support/program-sources.js';
 import { digestExecutable, holdsCode } from '../../simulators/native/identity.js';
 import type { NativeInputs } from '../../simulators/native/native-inputs.js';
-import type { MembersPlan } from '../adapter/api/members.js';
-import { listMemberGroups } from '../adapter/api/members.js';
+import { listMemberGroups, type MembersPlan } from '../adapter/api/members.js';
 import { memberSearchPath } from '../members/requirements.js';
 import { listMemberPrograms } from './programs.js';
 

@@ -4,8 +4,7 @@ import { clusterOf } from '../adapter/api/members.js';
 
 /** Whether values of the configuration can become a part of commands or files. */
 export function hasConfigTemplates(system: Scenario['definition']): boolean {
-  const cluster = clusterOf(system);
-  return JSON.stringify(cluster?.members ?? []).includes('{config.');
+  return JSON.stringify(clusterOf(system)?.members ?? []).includes('{config.');
 }
 
 /**
@@ -18,8 +17,9 @@ export function whyConfigUntrusted(scenario: Scenario, config = scenario.config)
 }
 
 export function findUntrustedSettings({ definition, nodes }: Scenario, config: Scenario['config']): Scenario['config'] {
-  if (clusterOf(definition) === undefined) return {};
-  const templates = JSON.stringify(clusterOf(definition)!.members);
+  const cluster = clusterOf(definition);
+  if (cluster === undefined) return {};
+  const templates = JSON.stringify(cluster.members);
   const defaults = definition.configure(
     {},
     nodes.map(({ id }) => id),

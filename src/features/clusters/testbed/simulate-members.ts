@@ -87,7 +87,7 @@ interface Supervised {
   participants: MemberParticipants;
 }
 
-/** Takes what the members' machines do out of the runner's hands. The host exists before the run does, hence the function. */
+/** Handles the packets, stalls and output of the members' machines. `current` is a function because the host is created before the run. */
 function wrapListener(listener: HostListener, current: () => Supervised): NetworkListener {
   return {
     ...listener,

@@ -1,14 +1,12 @@
 import { EXIT } from '../../../app/exit-code.js';
 import { parseIntegerFlag } from '../../../app/options/numbers.js';
 import { parseRunRequest, pickFlags } from '../../../app/options/run-request.js';
-import type { FinishedRun } from '../../../app/run/execute-runs.js';
-import { executeRuns } from '../../../app/run/execute-runs.js';
+import { executeRuns, type FinishedRun } from '../../../app/run/execute-runs.js';
 import { MAX_PLANNED_RUNS, planRuns, planSeeds } from '../../../app/run/plan-runs.js';
 import { saveGeneratedScenario } from '../../../app/scenario-files.js';
 import { UsageError } from '../../../app/usage-error.js';
 import type { AddCommand } from '../../../cli/command.js';
-import type { CliConsole } from '../../../cli/console.js';
-import { contextOf } from '../../../cli/console.js';
+import { type CliConsole, contextOf } from '../../../cli/console.js';
 import { declareOption } from '../../../cli/flags/option-flags.js';
 import { addReportFlags, HTML_OPTION, openReports, type ReportFlags } from '../../../cli/output/report-files.js';
 import { createRunPrinter } from '../../../cli/output/run-results.js';

@@ -6,8 +6,7 @@ import { UPDATE_GOLDEN } from '../../../../test/support/golden.js';
 import type { HostListener } from '../../../hosts/host.js';
 import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
-import type { MachineSimulator } from '../machine-simulator.js';
-import { createMachineSimulator } from '../machine-simulator.js';
+import { createMachineSimulator, type MachineSimulator } from '../machine-simulator.js';
 import { createLinkCommandFactory } from './environment.js';
 import { discardPooledProcesses } from './pool.js';
 

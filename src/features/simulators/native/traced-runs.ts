@@ -63,7 +63,7 @@ function compareTracedRuns(scenario: Scenario, events: number, file: string): Tr
 
 const MAX_CALL_LENGTH = 200;
 
-/** Formats what `traceDivergence` has found. */
+/** Formats what `traceSystemCalls` has found. */
 export function formatCallDifference({ calls }: Pick<Divergence, 'calls'>): string[] {
   if (calls === undefined)
     return [

@@ -8,8 +8,15 @@ import type { NetworkTap, TappedEnd } from './tap.js';
 import { createTcpTimers, FIRST_SYN_DELAY, type TcpTimers } from './tcp-timers.js';
 import type { PortHolder } from './time-wait.js';
 import type { TrafficMeter } from './traffic-meter.js';
-import type { WireMessage, WireProtocols } from './wire.js';
-import { decideWrite, type LiveDecoder, listAnsweredRequests, type TurnReader, type WireListener } from './wire.js';
+import {
+  decideWrite,
+  type LiveDecoder,
+  listAnsweredRequests,
+  type TurnReader,
+  type WireListener,
+  type WireMessage,
+  type WireProtocols,
+} from './wire.js';
 
 export interface ConnectionPorts
   extends RetransmissionPorts,

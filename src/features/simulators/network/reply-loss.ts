@@ -1,4 +1,3 @@
-import type { WireProtocols } from './wire.js';
 /**
  * Chooses the replies that `lose-reply` discards. A rule with a `message` counts the decoded replies to such requests. Any other
  * counts turns: a request is what has arrived on a connection since the machine last sent something there, and its reply is what
@@ -11,8 +10,7 @@ import type { TrafficExchange } from '../../../history/exchange.js';
 import type { LostReply } from '../../../history/lost-replies.js';
 import { combineDecisions, type MessageOutcome } from '../../../run/relay/message-outcome.js';
 import { isReplyChosen, REQUEST_TAIL_BYTES, type ReplyChoice } from './reply-choice.js';
-import type { WireMessage } from './wire.js';
-import { readTurnHead, TURN_HEAD_BYTES, type TurnReader } from './wire.js';
+import { readTurnHead, TURN_HEAD_BYTES, type TurnReader, type WireMessage, type WireProtocols } from './wire.js';
 
 /** An active `lose-reply` or `lose-request` on one machine. */
 export interface ReplyRule extends ReplyChoice {

@@ -1,4 +1,3 @@
-import { NO_PROTOCOLS, type WireProtocols } from './wire.js';
 /**
  * TCP and UDP between simulated machines.
  *
@@ -28,7 +27,7 @@ import { createMachineRoute, type MachineRoute, RETRANSMISSION_TIME, type RouteP
 import type { NetworkTap } from './tap.js';
 import type { PortHolder } from './time-wait.js';
 import { createTrafficMeter } from './traffic-meter.js';
-import type { WireListener } from './wire.js';
+import { NO_PROTOCOLS, type WireListener, type WireProtocols } from './wire.js';
 
 type MachineChannel = readonly [from: string, to: string];
 

@@ -5,8 +5,10 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { createNativeLinkCommand } from '../../../../src/features/simulators/lockstep/environment.js';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
-import type { MachineSimulator } from '../../../../src/features/simulators/machine-simulator.js';
-import { createMachineSimulator } from '../../../../src/features/simulators/machine-simulator.js';
+import {
+  createMachineSimulator,
+  type MachineSimulator,
+} from '../../../../src/features/simulators/machine-simulator.js';
 import type { NativeServer } from '../../../../src/features/simulators/native/program.js';
 import type { HostListener } from '../../../../src/hosts/host.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';

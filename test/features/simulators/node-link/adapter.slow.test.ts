@@ -4,8 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createAdapterLinkCommand } from '../../../../src/features/simulators/lockstep/environment.js';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
-import type { MachineSimulator } from '../../../../src/features/simulators/machine-simulator.js';
-import { createMachineSimulator } from '../../../../src/features/simulators/machine-simulator.js';
+import {
+  createMachineSimulator,
+  type MachineSimulator,
+} from '../../../../src/features/simulators/machine-simulator.js';
 import type { TcpSegment } from '../../../../src/features/simulators/network/packets.js';
 import type { HostListener } from '../../../../src/hosts/host.js';
 import { inheritForNode } from '../../../../src/support/inherited-variables.js';

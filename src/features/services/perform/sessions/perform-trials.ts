@@ -1,15 +1,13 @@
 import type { ConfirmRun, PendingRun, PerformedRun, PerformRun, RunHooks } from '../../../../app/run/performer.js';
 import { rerunArguments } from '../../../../app/run/run-one.js';
-import type { Report } from '../../../../report/report.js';
-import { withSections } from '../../../../report/report.js';
+import { type Report, withSections } from '../../../../report/report.js';
 import type { RunResult } from '../../../../run/result.js';
 import { publishWork } from '../../../../support/work-channel.js';
 import { trialsOf } from '../../definition/trials.js';
 import type { Symptom } from '../../report/causes.js';
 import { createFindingSection } from '../../report/finding-section.js';
 import { confirmFinding, mergeDataFindings } from './confirm-finding.js';
-import type { SessionPool } from './session-pool.js';
-import { createSessionPool } from './session-pool.js';
+import { createSessionPool, type SessionPool } from './session-pool.js';
 import { makeRoomFor, recordOnSharedMembers } from './shared-run.js';
 
 declare module '../../../../app/run/performer.js' {
