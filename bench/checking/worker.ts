@@ -25,9 +25,8 @@ const bytes = readFileSync(file);
 const read = file.endsWith('.edn') ? await importJepsenReader() : () => parseHistory(bytes, file);
 
 async function importJepsenReader(): Promise<() => History> {
-  const formats = join(folder, 'dist/src/features/logs/formats');
-  const { readJepsen } = (await import(join(formats, 'jepsen/read.js'))) as typeof Jepsen;
-  const { createLogSource } = (await import(join(formats, 'source.js'))) as typeof Source;
+  const { readJepsen } = (await import(join(folder, 'dist/src/features/logs/formats/jepsen/read.js'))) as typeof Jepsen;
+  const { createLogSource } = (await import(join(folder, 'dist/src/history/logs/source.js'))) as typeof Source;
   return () => readJepsen(createLogSource(bytes, file), false);
 }
 

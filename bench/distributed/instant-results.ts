@@ -1,3 +1,4 @@
+import '../../src/features/index.js';
 import { randomInt } from 'node:crypto';
 import { type SeedBatchResult, trySeeds } from '../../src/features/search/explore/try-seeds.js';
 import type { ExploreTask } from '../../src/features/search/explore/worker.js';

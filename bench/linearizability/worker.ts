@@ -1,3 +1,4 @@
+import '../../src/features/index.js';
 import { setTimeout } from 'node:timers/promises';
 import { importFile } from '../../src/api/histories.js';
 import { adaptCustomModel } from '../../src/features/logs/models/custom-model.js';

@@ -19,10 +19,10 @@ interface Modules {
 const [checkout, mode, ...files] = process.argv.slice(2);
 await import(join(checkout, 'dist/src/features/index.js'));
 const load = (path: string): Promise<Modules> => import(pathToFileURL(join(checkout, 'dist/src', path)).href);
-const [determinism, opener, simulator] = await Promise.all(
-  ['run/determinism.js', 'run/open-scenario.js', 'run/simulate.js'].map(load),
+const [divergence, opener, simulator] = await Promise.all(
+  ['run/divergence.js', 'run/open-scenario.js', 'run/simulate-in-memory.js'].map(load),
 );
-const snapshots = mode === 'snapshots' ? await load('features/clusters/simulated/snapshot-runs.js') : undefined;
+const snapshots = mode === 'snapshots' ? await load('features/simulators/native/snapshot-runs.js') : undefined;
 
 const runs = files.map((file) => {
   const scenario = opener.openScenario(file);
@@ -31,7 +31,7 @@ const runs = files.map((file) => {
   const { verdict, serialize } = restored?.result ?? simulate();
   return {
     verdict: verdict.verdict,
-    digest: determinism.digestRun(serialize()),
+    digest: divergence.digestRun(serialize()),
     isRestored: (restored?.use?.restored.length ?? 0) > 0,
   };
 });

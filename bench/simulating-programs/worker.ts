@@ -1,3 +1,4 @@
+import '../../src/features/index.js';
 import type { Transport } from '../../src/hosts/node-api/transport.js';
 import { openScenario } from '../../src/run/open-scenario.js';
 import { runScenario } from '../../src/run/run.js';

@@ -1,3 +1,4 @@
+import '../../src/features/index.js';
 import type { SeedTally } from '../../src/features/search/explore/tally.js';
 import { serveTasks } from '../../src/run/worker-pool.js';
 import { CAMPAIGNS } from './registry.js';

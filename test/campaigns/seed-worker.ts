@@ -1,3 +1,4 @@
+import '../../src/features/index.js';
 import { createSeedTally, mergeTally, type SeedTally } from '../../src/features/search/explore/tally.js';
 import { trySeeds } from '../../src/features/search/explore/try-seeds.js';
 import { serveTasks } from '../../src/run/worker-pool.js';

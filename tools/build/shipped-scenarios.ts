@@ -1,10 +1,10 @@
-import { examplesOf } from '../../src/cli/starters/node-examples.js';
 import '../../src/features/index.js';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { load } from 'js-yaml';
 import { globSync } from 'tinyglobby';
 import { SYSTEMS } from '../../src/banks/registry.js';
+import { examplesOf } from '../../src/cli/starters/node-examples.js';
 import { openScenario } from '../../src/run/open-scenario.js';
 import { digestShippedScenario, SHIPPED_DIGESTS_FILE } from '../../src/run/scenario-author.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
