@@ -23,15 +23,21 @@ const DETERMINISTIC = {
   paths: [
     'checkers',
     'src/banks',
-    'src/banks',
     'src/run/drivers',
-    'src/features/clusters/supervision',
     'src/run/clients',
     'src/run/faults',
-    'src/features/clusters/adapter/api',
     'src/run/relay',
     'src/hosts/node-api',
-    'src/banks/system',
+    'src/features/clusters/adapter/api',
+    'src/features/clusters/banks',
+    'src/features/clusters/faults',
+    'src/features/clusters/supervision',
+    'src/features/courses/banks',
+    'src/features/courses/course',
+    'src/features/courses/reader',
+    'src/features/maelstrom/workloads',
+    'src/features/services/compare',
+    'src/features/simulators/network',
   ],
 };
 
@@ -40,7 +46,18 @@ const DETERMINISTIC = {
  * processes or the network. The exceptions read a path from the command line, or a shipped file by a validated name.
  */
 export const SCENARIO_INTERPRETERS: FileSet = {
-  paths: [...DETERMINISTIC.paths, 'src/run/runner', 'src/scenario'],
+  paths: [
+    ...DETERMINISTIC.paths,
+    'src/run/runner',
+    'src/scenario',
+    'src/features/clusters/definition/wire-patterns.ts',
+    'src/features/clusters/members/section.ts',
+    'src/features/clusters/outside/section.ts',
+    'src/features/courses/program/section.ts',
+    'src/features/search/kept/section.ts',
+    'src/features/services/definition',
+    'src/features/simulators/stalls/section.ts',
+  ],
   except: [
     'src/scenario/source-file.ts',
     'src/scenario/system-file',
@@ -59,13 +76,22 @@ const WRITES_OWN_MESSAGES = {
     'src/api',
     'src/app',
     'src/cli',
-    'src/features/search',
-    'src/run',
+    'src/conform',
+    'src/features',
+    'src/hosts/sim',
     'src/report',
-    'src/features/simulators',
+    'src/run',
   ],
-  // This code also reads the messages of the NATS server, or has fields for the messages of nodes.
-  except: ['src/run/faults', 'src/features/workers/queue'],
+  // This code also reads the messages of servers and users' programs, or has fields for the messages of nodes.
+  except: [
+    'src/run/faults',
+    'src/features/clusters/adapter',
+    'src/features/clusters/definition',
+    'src/features/clusters/members',
+    'src/features/clusters/real',
+    'src/features/clusters/requests',
+    'src/features/workers/queue',
+  ],
 };
 
 /** The code that may ask whether a system has members. */
@@ -164,14 +190,7 @@ export const BANS: readonly Ban[] = [
 /** The files that may import each package. Keeping a dependency in one place makes it easy to replace. */
 export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   acorn: ['src/support/function-source.ts', 'links/node/module-body.ts'],
-  ajv: [
-    'checkers',
-    'src/banks',
-    'src/scenario',
-    'src/history/io',
-    'src/support/schema-fast-path.ts',
-    'src/banks/system',
-  ],
+  ajv: ['checkers', 'src/banks', 'src/scenario', 'src/history/io', 'src/support/schema-fast-path.ts'],
   commander: ['bench', 'src/cli', 'src/features', 'test/campaigns', 'tools/docs'],
   '@exodus': ['src/support/plain-text.ts', 'src/features/clusters/requests/http-body.ts'],
   'jest-circus': ['tools/jest'],
