@@ -41,9 +41,9 @@ export interface System<Config = Record<string, unknown>> {
   file?: string;
   /** The commands and proxies that every scenario of the system gets. By default, the commands run in the folder of `file`. */
   outside?: OutsideSection & { folder?: string };
-  /** What the keys of its file that features own compile to, by key. Only those features read it. */
+  /** @internal What the keys of its file that features own compile to, by key. Only those features read it. */
   plans?: Readonly<Record<string, unknown>>;
-  /** The caller's variables that the system's programs get, if `node` is not what runs them. */
+  /** @internal The caller's variables that the system's programs get, if `node` is not what runs them. */
   inheritEnv?: readonly string[];
   /** The folder with the scenarios that `conform` runs. The default is `scenarios`, beside `file`. */
   scenarios?: string;

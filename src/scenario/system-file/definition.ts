@@ -49,7 +49,7 @@ export interface SystemDocument extends Pick<SystemSpec, (typeof SPEC_SECTIONS)[
   limits?: System['limits'];
   checks?: (string | Record<string, Fields> | CustomChecker | AnyRules)[];
   scenarios?: string;
-  /** No file has this key. A section sets it if the nodes are servers, which know nothing of Touchstone's protocol. */
+  /** @internal No file has this key. A section sets it if the nodes are servers, which know nothing of Touchstone's protocol. */
   servers?: { printed: PrintedEvent[] };
 }
 
@@ -89,7 +89,7 @@ export interface OperationDefinition {
   /** Converts the fields of a reply to the result that is recorded. */
   result?(reply: Fields, context: { memory: SessionMemory }): Fields;
   program?: ClientProgram['program'];
-  /** No file has this key. A section sets it. */
+  /** @internal No file has this key. A section sets it. */
   template?: RequestTemplate;
 }
 
