@@ -23,14 +23,13 @@ const MONEY_MOVED = 'snapshots, money moved';
 /** Simulates an assignment input and returns the assignment output. */
 export function simulateAssignmentOutput(system: string, input: string, seed: number): string {
   const { configure } = SYSTEMS[system]!;
-  const readInput = courseOf(SYSTEMS[system]!)?.readInput;
-  const createPrinter = courseOf(SYSTEMS[system]!)?.createPrinter;
-  const lines = readInput!(input, 'input').flatMap((part) => {
+  const { readInput, createPrinter } = courseOf(SYSTEMS[system]!)!;
+  const lines = readInput(input, 'input').flatMap((part) => {
     const document = JSON.stringify(assignmentInputToScenario(system, part, 'input'));
     const scenario = withSeed(parseScenario(document, 'input', RECORDED_SCENARIO_CONTEXT), seed);
     const { log, stepRows } = checkInSimulation(scenario);
     return [
-      ...assignmentOutputLines(part, createPrinter!(configure(part.config, part.nodes), part.nodes), log!, stepRows),
+      ...assignmentOutputLines(part, createPrinter(configure(part.config, part.nodes), part.nodes), log!, stepRows),
     ];
   });
   return lines.join('\n');

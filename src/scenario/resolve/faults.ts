@@ -1,13 +1,13 @@
 import type { System } from '../../banks/system/system.js';
 import { isOperatorKind } from '../../history/fault-kinds.js';
 import { BUSIEST, FOLLOWER } from '../../run/faults/dynamic-targets.js';
-import type { MessagePattern } from '../../run/faults/fault.js';
 import {
   type Fault,
   FaultError,
   type FaultTrigger,
   isTrafficPattern,
   isWirePattern,
+  type MessagePattern,
   type PlannedFault,
 } from '../../run/faults/fault.js';
 import { findUnsupportedHosts, resolveFaultEntry } from '../../run/faults/host-support.js';

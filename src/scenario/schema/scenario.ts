@@ -62,7 +62,7 @@ function definitions(registries: CompleteRegistries): Record<string, GrammarSche
   return { ...SCHEMA_DEFINITIONS, stepFault: stepFaultSchema(registries) };
 }
 
-type Sections = Record<string, GrammarSchema>;
+type KeySchemas = Record<string, GrammarSchema>;
 
 const SYSTEM_DEPENDENT_KEYS = {
   config: { description: "The system's own settings; see specs/<system>/README.md." },
@@ -72,7 +72,7 @@ const SYSTEM_DEPENDENT_KEYS = {
 
 function topLevelSchema(
   registries: CompleteRegistries,
-  sections: Sections,
+  sections: KeySchemas,
   system: GrammarSchema = { enum: Object.keys(registries.systems) },
 ): GrammarSchema {
   const added = Object.values(SECTIONS).flatMap(({ name, schema, after }) =>
@@ -182,7 +182,7 @@ function whenSystemIs(name: string): GrammarSchema {
 }
 
 /** Returns the schemas of the sections that depend on the system. */
-function sections(registries: CompleteRegistries, name: string | undefined): Sections {
+function sections(registries: CompleteRegistries, name: string | undefined): KeySchemas {
   const system = name === undefined ? undefined : registries.systems[name];
   const added = Object.values(SECTIONS).flatMap((section) => {
     const schema = system && section.schemaFor?.(system);

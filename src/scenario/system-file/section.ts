@@ -22,7 +22,7 @@ export interface SystemSection<Document extends SystemDocument = SystemDocument>
   declare?(draft: SystemDraft<Document>): void;
   /** Returns the fields that it sets in the system and in its spec. */
   compile(draft: SystemDraft<Document>, configSchema: object): CompiledFields;
-  /** Reports what is an error only beside others, because the user then edits the file anyway. */
+  /** Called only if the file has errors. Adds those that would otherwise be reported later, so that the user can fix all at once. */
   addErrors?(source: SystemFileSource, system: System): void;
   /** Called whenever a system with its plan is opened. */
   open?(system: System): void;

@@ -168,7 +168,7 @@ export function testSystem(system: System<any>, mutantsByScenario: MutantsByScen
     });
   });
 
-  (courseOf(system)?.readInput ? describe : skipSuite)('assignment output', () => {
+  (courseOf(system) ? describe : skipSuite)('assignment output', () => {
     const inputs = readdirSync(golden).filter((file) => !file.endsWith('.out'));
     test.each(inputs)('%s produces its golden output', (file) => {
       const lines = courseOf(system)!

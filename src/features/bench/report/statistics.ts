@@ -1,12 +1,12 @@
 import type { History } from '../../../history/history.js';
 import { isErrorCodeWhy, WHY_NO_REPLY, WHY_TIMEOUT } from '../../../history/recorded-why.js';
-import type { OperationKind } from '../../../report/measured-operations.js';
 import {
   countNeverStarted,
   findMeasuredPeriod,
   type MeasuredOperation,
   type MeasuredPeriod,
   measuredOperations,
+  type OperationKind,
 } from '../../../report/measured-operations.js';
 import { measuredDuration, perSecond, recordedRate } from '../../../report/throughput.js';
 import type { BenchmarkFigures, BenchmarkInterval } from './figures.js';

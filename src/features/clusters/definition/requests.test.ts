@@ -75,8 +75,9 @@ test('other braces in a key are text', () => {
 
 test('an operation overrides the defaults, and clients wait for all its attempts', () => {
   const operation = 'http: GET /, retries: 1, headers: {a: null, b: 3}';
-  const { limits, spec } = load(operation, 'requests: {timeout: 4s, headers: {A: 1, B: 2}}');
-  const cluster = clusterOf(load(operation, 'requests: {timeout: 4s, headers: {A: 1, B: 2}}'));
+  const system = load(operation, 'requests: {timeout: 4s, headers: {A: 1, B: 2}}');
+  const { limits, spec } = system;
+  const cluster = clusterOf(system);
   expect(cluster!.requests!.op).toMatchObject({ port: 'web', timeoutMs: 4000 });
   expect([cluster!.requests!.op.headers, limits, spec.readOnly]).toEqual([
     { b: '3' },

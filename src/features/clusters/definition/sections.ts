@@ -73,8 +73,9 @@ export const membersSystemSection: SystemSection<ClusterDocument> = {
     for (const problem of cluster ? listSetupProblems(cluster, false) : []) source.report(problem);
   },
   open(system) {
-    addMemberSecrets(clusterOf(system)!.members);
-    addRequestSecrets(clusterOf(system)!.requests);
+    const { members, requests } = clusterOf(system)!;
+    addMemberSecrets(members);
+    addRequestSecrets(requests);
   },
 };
 

@@ -44,7 +44,7 @@ export interface Course<Config = Record<string, unknown>> {
   compilePatterns(files: readonly AssignmentFile[]): (output: AssignmentFile) => string;
 }
 
-/** The names are apart from the courses, because parsing a scenario must not load those. */
+/** The parser of scenarios needs only these names, so they are listed apart from `COURSES`, which is slow to load. */
 const COURSE_BANKS = ['branch-bank', 'mutex-ledger', 'paxos-bank', 'shard-bank', 'snapshot-bank'] as const;
 export type CourseBank = (typeof COURSE_BANKS)[number];
 

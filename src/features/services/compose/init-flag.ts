@@ -1,5 +1,4 @@
-import type { CommandExtension } from '../../../cli/command-extension.js';
-import { collectFlagValues } from '../../../cli/command-extension.js';
+import { type CommandExtension, collectFlagValues } from '../../../cli/command-extension.js';
 
 export const initCompose: CommandExtension<{ compose?: string[] }> = {
   name: 'init --compose',

@@ -23,8 +23,8 @@ import { openShellSession, type SessionOptions, type ShellSession } from './sess
 /** Implements `touchstone shell`, and returns the exit code. */
 export async function runShell(name: string, flags: ShellFlags, console: CliConsole): Promise<number> {
   const definition = resolveSystemArgument(name);
-  const prompt = courseOf(definition)?.prompt ?? createOperationPrompt(definition);
-  const createPrinter = courseOf(definition)?.createPrinter ?? createOperationPrinter;
+  const { prompt = createOperationPrompt(definition), createPrinter = createOperationPrinter } =
+    courseOf(definition) ?? {};
   const system = { ...definition, prompt, createPrinter, definition };
   const request = await parseRunRequest(flags);
   const reports = openReports(flags, console);

@@ -1,7 +1,6 @@
 import { type AppContext, withMinorProgress, withSignal } from '../../../app/context.js';
 import type { RunRequest } from '../../../app/options/run-request.js';
-import type { RunExecutor } from '../../../app/run/execute-runs.js';
-import { ensureParallel } from '../../../app/run/execute-runs.js';
+import { ensureParallel, type RunExecutor } from '../../../app/run/execute-runs.js';
 import type { PlannedRun } from '../../../app/run/plan-runs.js';
 import { performRunTask, type RunSink } from '../../../app/run/run-task.js';
 import { UsageError } from '../../../app/usage-error.js';

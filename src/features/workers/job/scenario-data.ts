@@ -43,7 +43,7 @@ const FIELD_ORIGINS = {
   plans: 'by plan',
 } as const satisfies Record<keyof Scenario, 'job' | 'label' | 'worker' | 'never' | 'by plan'>;
 
-/** The plans that are `job` by the same rule. No other plan is taken from a job. */
+/** The plans that are only data, like the fields marked `job`. No other plan is taken from a job. */
 const JOB_PLANS = ['trials', 'kept', 'stalls'];
 
 function pickPlans({ plans = {} }: Scenario, names: readonly string[]) {
