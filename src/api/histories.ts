@@ -101,6 +101,8 @@ export function importOperations(operations: Iterable<Operation>, settings: LogS
     throw new UsageError(
       `historyOf expects a list of operations {process, type, f, value}, but got ${describeArgument(operations)}.`,
     );
+  if (LOG_FORMATS.json === undefined)
+    throw new UsageError('this build of Touchstone cannot read a list of operations.');
   const lines = Array.from(operations, (operation, i) => JSON.stringify(operation, rejectNonJson(i + 1)) ?? 'null');
   try {
     const source = createLogSource(Buffer.from(lines.join('\n')), 'operations');

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { UsageError } from '../app/usage-error.js';
 import type { CliConsole } from './console.js';
 
 /** The flags that a feature adds to a command of the core or of an earlier feature, and what they do. */
@@ -8,7 +9,7 @@ export interface CommandExtension<Flags = never> {
   command: string;
   /** Uses `command.createOption`, so that the library, which also loads the row, need not load commander. */
   addFlags(command: Command): void;
-  /** Whether one of its flags was given. The first extension that applies runs in place of the command. */
+  /** Whether one of its flags was given. It then runs in place of the command, and excludes other extensions. */
   applies(flags: Flags, args: readonly string[]): boolean;
   /** Returns the exit code. It should import its code here, because every start of the command loads the row. */
   run(args: readonly string[], flags: Flags, console: CliConsole): Promise<number>;
@@ -28,8 +29,9 @@ export function setExtensibleAction<Flags>(
   command.action(async () => {
     const args: string[] = command.processedArgs.flat().filter((arg) => arg !== undefined);
     const flags = command.opts() as never;
-    const run = extensions.find((one) => one.applies(flags, args))?.run ?? usual;
-    finish(await run(args, flags, console));
+    const [chosen, other] = extensions.filter((one) => one.applies(flags, args));
+    if (other !== undefined) throw new UsageError(`${other.name} cannot be combined with ${chosen.name}.`);
+    finish(await (chosen?.run ?? usual)(args, flags, console));
   });
 }
 

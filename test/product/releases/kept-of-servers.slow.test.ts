@@ -11,7 +11,7 @@ import { probeNativeLink } from '../../support/native-link.js';
 
 const testServers = testUnlessMissing(probeNativeLink(), probeProgram('Redis', '.', 'redis-server', '--version'));
 
-const STORED = join(PACKAGE_ROOT, 'test/product/releases/testdata/a497b90c/kept-failures');
+const STORED = join(PACKAGE_ROOT, 'test/product/testdata/kept-by-a497b90c');
 const folder = mkdtempSync(join(tmpdir(), 'kept-of-servers-'));
 afterAll(discardPooledProcesses);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

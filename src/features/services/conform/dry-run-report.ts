@@ -22,15 +22,12 @@ import { formatUncompared } from './uncompared-list.js';
 
 export interface DryRunFlags extends ConformFlags {
   dryRun?: boolean;
-  /** `--workers`, whose feature this one must not import. */
-  workers?: unknown;
 }
 
 /** Performs `conform --dry-run`, writes its reports, and returns the exit code. */
 export async function printDryRun(system: string, flags: DryRunFlags, console: CliConsole): Promise<number> {
   const request = await parseRunRequest(flags);
   const verdictFlags = {
-    '--workers': flags.workers,
     '--badge': flags.badge,
     '--baseline': request.baseline,
     '--update-baseline': request.updateBaseline,
