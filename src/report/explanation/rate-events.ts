@@ -13,9 +13,10 @@ import {
   kindNameAt,
   participantAt,
 } from './messages.js';
-import { type Candidate, listKeysOfEvent } from './relevance.js';
+import type { Candidate } from './relevance.js';
 import { findInput } from './required-events.js';
 import { RELEVANCE } from './step.js';
+import { listKeysOfEvent } from './topics.js';
 
 /** The events from which an explanation is chosen. */
 interface Selection {

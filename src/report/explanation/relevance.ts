@@ -14,12 +14,24 @@ import {
   kindNameAt,
   participantAt,
 } from './messages.js';
+import { collectTopics, requestOrSelf, topicsOf } from './topics.js';
+
+/**
+ * A report has room for only a few of the events that led to a violation. This file gives each event near the witness a
+ * score, and select-events.ts chooses by it. The scores are heuristic points that affect no verdict, and only their
+ * relative sizes matter. It uses these terms:
+ *
+ *     carrier   the event whose line in the report shows another event, such as the send for a delivery
+ *     topic     what an event is about, such as `tx c1-1` or `slot 4`
+ *     attempt   a client's request, numbered among those of the same type that its operation sent
+ *     epoch     a term or a ballot
+ */
 
 /** An event that could explain a violation. A send stands for its whole broadcast and for its retransmissions. */
 export interface Candidate {
   row: number;
   score: number;
-  /** Candidates of one category tell the reader less with each further one. */
+  /** The kind of event or the type of message. Each further candidate of a category tells the reader less. */
   category: string;
   /** The later messages that differ from it only in their counters. */
   repeats: number[];
@@ -46,6 +58,51 @@ export function scoreCandidates(
   relatedWitness: readonly number[],
   focus: Focus,
 ): Candidate[] {
+  const context = analyzeWitness(history, witness, relatedWitness, focus);
+  const { rows, requests, hasUnanswered, isBusy, last } = context;
+  const scoreRetries = createRetryScorer();
+  const scoreElection = createElectionScorer(context);
+  const candidates = new Map<string, Candidate>();
+  /** The sends of the broadcasts that have been scored. */
+  const covered = new Set<number>();
+  for (const row of rows) {
+    if (covered.has(row)) continue;
+    const kind = kindNameAt(history, row);
+    if (kind.startsWith('client ')) {
+      const score = scoreOperation(history, row, witness);
+      candidates.set(`${row}`, { row, category: 'operation', repeats: [], score });
+      continue;
+    }
+    if (isUnrelatedInvariant(history, row, witness)) continue;
+    // A client that searches for the leader says little about the nodes.
+    if (kind === 'relay send' && isRejection(history, row) && !requests.has(row) && !hasUnanswered) continue;
+    const event = describeEvent(context, row);
+    for (const send of event.sends) covered.add(send);
+    const key = repetitionKeyOf(context, event);
+    const repeated = candidates.get(key);
+    const score =
+      scoreRelation(context, event) +
+      scoreKind(context, event) +
+      scorePosition(context, event) +
+      scoreElection(event) +
+      (repeated === undefined ? scoreRetries(event) : 0);
+    // The first of a message's retransmissions stands for all, unless in a long run a later one is clearly more relevant.
+    if (repeated === undefined || (isBusy && score >= repeated.score + 1)) {
+      // Among equals, the event closest to the end of the witness wins.
+      const tieBreak = 1 / (2 + Math.abs(last - row) / 50);
+      candidates.set(key, { row, category: event.category, repeats: [], score: score + tieBreak });
+    } else if (row <= last) {
+      repeated.repeats.push(row);
+      repeated.score = Math.max(repeated.score, score);
+    }
+  }
+  return [...candidates.values()];
+}
+
+type WitnessContext = ReturnType<typeof analyzeWitness>;
+
+/** Collects the facts about a witness and its surroundings on which the scores depend. */
+function analyzeWitness(history: History, witness: readonly number[], relatedWitness: readonly number[], focus: Focus) {
   // Only heartbeats show whether the nodes were in contact while an operation waited in vain.
   const unanswered = witness.find((row) => kindNameAt(history, row) === 'client info');
   const waitStart = unanswered === undefined ? history.length : history.ref[unanswered]!;
@@ -54,112 +111,148 @@ export function scoreCandidates(
       deservesLine(history, row) &&
       (!isBackground(history, row, focus) || row > waitStart || isSingledOut(history, row)),
   );
-  const witnessKinds = new Set(witness.map((row) => kindNameAt(history, row)).filter((one) => one.startsWith('node ')));
-  const requests = new Set(witness.map((row) => findRequest(history, findCarrier(history, row))));
   const attempts = numberAttempts(history, rows);
-  const isBusy = new Set([...attempts.values()].map(({ invocation }) => invocation)).size > MAX_SCRIPTED_OPERATIONS;
-  const topics = collectTopics(history, witness, rows, focus);
-  const nearness = scoreNeighbors(history, witness, rows);
-  const actors = new Set(
-    witness.flatMap((row) => [row, findCarrier(history, row)]).map((row) => participantAt(history, row)),
-  );
-  const related = new Set(relatedWitness.map((row) => findCarrier(history, row)));
+  const carriers = witness.map((row) => findCarrier(history, row));
+  const faults = faultSpansOf(history);
   const firstInvoke = history.kind.indexOf(history.kindOf('client', 'invoke'));
-  const startupEnd = witness.some((row) => row < firstInvoke)
-    ? 0
-    : Math.min(firstInvoke, faultSpansOf(history)[0]?.begin ?? firstInvoke);
+  const isAboutStartup = witness.some((row) => row < firstInvoke);
   const last = Math.max(...witness);
-  const hasFaults = faultSpansOf(history).some(({ begin }) => begin < last);
-  const nextCrash =
-    faultSpansOf(history).find(({ name, begin }) => name === 'down' && begin > last)?.begin ?? history.length;
-  const votes = hasFaults ? findDecidingVotes(history, rows) : new Set<number>();
-  const { counters, noise } = fieldUsageOf(history);
-  // The `msg_id` of a nested message stays, because it tells forwarded requests apart.
-  const withoutCounters = (name: string, value: unknown) => (counters.has(name) || noise.has(name) ? undefined : value);
-  const candidates = new Map<string, Candidate>();
-  const covered = new Set<number>();
-  const epochs = new Set<string>();
-  const mentions = new Map<string, number>();
-  let isRoutineElection = !hasFaults && !focus.fields.includes('ballot');
-  for (const row of rows) {
-    if (covered.has(row)) continue;
-    const kind = kindNameAt(history, row);
-    if (kind.startsWith('client ')) {
-      candidates.set(`${row}`, {
-        row,
-        category: 'operation',
-        repeats: [],
-        score: scoreOperation(history, row, witness),
-      });
-      continue;
-    }
-    if (isUnrelatedInvariant(history, row, witness)) continue;
-    // A client that searches for the leader says little about the nodes.
-    if (kind === 'relay send' && isRejection(history, row) && !requests.has(row) && unanswered === undefined) continue;
-    const sends = kind === 'relay send' ? findBroadcast(history, row, focus) : [];
-    for (const send of sends) covered.add(send);
-    const outcomes = sends.map((send) => findSendOutcome(history, send));
-    const actor = participantAt(history, row);
-    const content = history.body(row);
-    const results = outcomes.map(({ to, lost, held }, i) => [to, lost, held, isSingledOut(history, sends[i]!)]).sort();
-    // Replies are the same if their requests are.
-    const request = history.ref[row]! < 0 ? undefined : { ...history.body(history.ref[row]!), msg_id: undefined };
-    const attempt = attempts.get(row) ?? attempts.get(findRequest(history, row));
-    const identity = [
-      history.process[row],
-      attempt?.invocation,
-      { ...content, msg_id: undefined, in_reply_to: request },
-      results,
-    ];
-    const key = sends.length === 0 || requests.has(row) ? `${row}` : JSON.stringify(identity, withoutCounters);
-    const near = Math.max(...[row, ...sends].map((one) => nearness.get(one) ?? 0));
-    const repeated = candidates.get(key);
+  const hasFaults = faults.some(({ begin }) => begin < last);
+  return {
+    history,
+    focus,
+    /** The events to score. */
+    rows,
+    attempts,
+    /** The last event of the witness. */
+    last,
+    /** Whether a fault began before that event. */
+    hasFaults,
+    hasUnanswered: unanswered !== undefined,
+    /** Whether there are so many operations that most are unrelated. */
+    isBusy: new Set([...attempts.values()].map(({ invocation }) => invocation)).size > MAX_SCRIPTED_OPERATIONS,
+    /** The kinds of the witness's local events, the requests behind it, and its participants. */
+    witnessKinds: new Set(witness.map((row) => kindNameAt(history, row)).filter((one) => one.startsWith('node '))),
+    requests: new Set(carriers.map((row) => requestOrSelf(history, row))),
+    actors: new Set([...witness, ...carriers].map((row) => participantAt(history, row))),
+    topicWeights: collectTopics(history, witness, rows, focus),
+    nearness: scoreNeighbors(history, witness, rows),
+    related: new Set(relatedWitness.map((row) => findCarrier(history, row))),
+    /** The events before this one are routine startup. */
+    startupEnd: isAboutStartup ? 0 : Math.min(firstInvoke, faults[0]?.begin ?? firstInvoke),
+    nextCrash: faults.find(({ name, begin }) => name === 'down' && begin > last)?.begin ?? history.length,
+    votes: hasFaults ? findDecidingVotes(history, rows) : new Set<number>(),
+    fieldUsage: fieldUsageOf(history),
+  };
+}
 
-    const category = sends.length === 0 ? kind : `send ${history.type[row]}`;
-    const isClientTraffic = [actor!, ...outcomes.map(({ to }) => to)].some(
-      (name) => !history.header.nodes.includes(name),
-    );
-    const shared = [row, findRequest(history, row)].flatMap((one) => [...topicsOf(history, one).keys()]);
-    let score = Math.max(0, ...shared.map((topic) => topics.get(topic) ?? 0)) + near;
-    if (isClientTraffic && sends.length > 0) score += isBusy ? -2.5 : 3;
-    if (witnessKinds.has(kind)) score += 3;
-    if (isBackground(history, row, focus)) score += 3;
-    // A node that sends one transaction again and again, in whatever wrapping, is retrying.
-    const transactions = shared.filter((topic) => topic.startsWith('tx '));
+type ScoredEvent = ReturnType<typeof describeEvent>;
+
+/** Describes a local event, a disk event, or a send together with the rest of its broadcast. */
+function describeEvent({ history, focus, attempts }: WitnessContext, row: number) {
+  const kind = kindNameAt(history, row);
+  const sends = kind === 'relay send' ? findBroadcast(history, row, focus) : [];
+  const topics = [row, requestOrSelf(history, row)].flatMap((one) => [...topicsOf(history, one).keys()]);
+  return {
+    row,
+    kind,
+    sends,
+    outcomes: sends.map((send) => findSendOutcome(history, send)),
+    actor: participantAt(history, row),
+    body: history.body(row),
+    attempt: attempts.get(row) ?? attempts.get(requestOrSelf(history, row)),
+    category: sends.length === 0 ? kind : `send ${history.type[row]}`,
+    topics,
+    /** The transactions that a message is about. Empty for other events. */
+    transactions: sends.length === 0 ? [] : topics.filter((topic) => topic.startsWith('tx ')),
+  };
+}
+
+/** Returns a key that a message shares with its retransmissions: they differ only in counters, and had the same outcome. */
+function repetitionKeyOf({ history, requests, fieldUsage }: WitnessContext, event: ScoredEvent): string {
+  const { row, sends, outcomes, body, attempt } = event;
+  if (sends.length === 0 || requests.has(row)) return `${row}`;
+  const results = outcomes.map(({ to, lost, held }, i) => [to, lost, held, isSingledOut(history, sends[i]!)]).sort();
+  // Replies are the same if their requests are. The `msg_id` of a nested message stays, because it tells forwarded requests apart.
+  const request = history.ref[row]! < 0 ? undefined : { ...history.body(history.ref[row]!), msg_id: undefined };
+  const content = { ...body, msg_id: undefined, in_reply_to: request };
+  const { counters, noise } = fieldUsage;
+  const withoutCounters = (name: string, value: unknown) => (counters.has(name) || noise.has(name) ? undefined : value);
+  return JSON.stringify([history.process[row], attempt?.invocation, content, results], withoutCounters);
+}
+
+/** Scores what an event has in common with the witness. */
+function scoreRelation(context: WitnessContext, event: ScoredEvent): number {
+  const { topicWeights, nearness, witnessKinds, requests, actors } = context;
+  const { row, kind, sends, outcomes, actor, body, attempt, topics } = event;
+  let score = Math.max(0, ...topics.map((topic) => topicWeights.get(topic) ?? 0));
+  score += Math.max(...[row, ...sends].map((one) => nearness.get(one) ?? 0));
+  if (witnessKinds.has(kind)) score += 3;
+  if (requests.has(row)) score += 8;
+  else if (attempt !== undefined && (attempt.number > 1 || body.type === 'error')) score -= 3 + attempt.number;
+  if (actors.has(actor) || outcomes.some(({ to }) => actors.has(to))) score += 1;
+  else score -= sends.length === 0 ? 3 : 1;
+  return score;
+}
+
+/** Scores what an event is and what happened to it, such as a lost message or damage to a disk. */
+function scoreKind({ history, focus, isBusy }: WitnessContext, event: ScoredEvent): number {
+  const { row, kind, sends, outcomes, actor, transactions } = event;
+  const ends = [actor!, ...outcomes.map(({ to }) => to)];
+  const isClientMessage = sends.length > 0 && ends.some((name) => !history.header.nodes.includes(name));
+  const wasDisturbed = outcomes.some(({ lost, held, arrivals }) => (lost ?? held) !== undefined || arrivals.length > 1);
+  let score = 0;
+  if (isClientMessage) score += isBusy ? -2.5 : 3;
+  // `analyzeWitness` has kept only the heartbeats that matter.
+  if (isBackground(history, row, focus)) score += 3;
+  if (wasDisturbed) score += 2;
+  if (sends.some((send) => isSingledOut(history, send))) score += isBusy ? 2 : 8;
+  if (DISK_DAMAGE.has(kind) || kind === 'node reject') score += 6;
+  if (transactions.length > 0) score += 1.5;
+  return score;
+}
+
+/** Events during startup or after the violation matter less, unless they are in the witness of a related violation. */
+function scorePosition(context: WitnessContext, { row, kind, sends }: ScoredEvent): number {
+  const { last, nextCrash, startupEnd, related } = context;
+  let score = 0;
+  if (row > last) score -= row > nextCrash ? 9 : 4.5;
+  if (row < startupEnd && kind !== 'node lead') score -= 6;
+  if ([row, ...sends].some((one) => related.has(one))) score += row > nextCrash ? 12.5 : 8;
+  return score;
+}
+
+/** A node that sends one transaction again and again, in whatever wrapping, is retrying. Pass the events in order. */
+function createRetryScorer(): (event: ScoredEvent) => number {
+  const mentions = new Map<string, number>();
+  return ({ actor, category, transactions }) => {
+    if (transactions.length === 0) return 0;
     const subject = `${actor} ${category} ${transactions}`;
-    if (sends.length > 0 && transactions.length > 0 && repeated === undefined) {
-      mentions.set(subject, (mentions.get(subject) ?? 0) + 1);
-      score -= 3 * Math.max(0, mentions.get(subject)! - MAX_MENTIONS);
-    }
-    if (requests.has(row)) score += 8;
-    else if (attempt !== undefined && (attempt.number > 1 || content.type === 'error')) score -= 3 + attempt.number;
-    if (outcomes.some(({ lost, held, arrivals }) => (lost ?? held) !== undefined || arrivals.length > 1)) score += 2;
-    if (sends.some((send) => isSingledOut(history, send))) score += isBusy ? 2 : 8;
-    if (actors.has(actor) || outcomes.some(({ to }) => actors.has(to))) score += 1;
-    else score -= sends.length === 0 ? 3 : 1;
-    if (DISK_DAMAGE.has(kind) || kind === 'node reject') score += 6;
+    const count = (mentions.get(subject) ?? 0) + 1;
+    mentions.set(subject, count);
+    return -3 * Math.max(0, count - MAX_MENTIONS);
+  };
+}
+
+/** Elections matter after a fault. Without one, the first election is routine. Pass the events in order. */
+function createElectionScorer({ hasFaults, focus, votes }: WitnessContext): (event: ScoredEvent) => number {
+  const seen = new Set<string>();
+  let isRoutineElection = !hasFaults && !focus.fields.includes('ballot');
+  return ({ kind, sends, actor, body, category, topics }) => {
+    let score = 0;
     if (kind === 'node lead') score += hasFaults ? 8 : 3;
     if (sends.some((send) => votes.has(send))) score += 5;
-    // The first message of each type in a term shows the election. The later ones are routine.
-    const epoch = JSON.stringify(content.term ?? content.ballot);
-    if (hasFaults && epoch !== undefined && !epochs.has(`${actor} ${category} ${epoch}`)) score += 2;
-    if (epoch !== undefined && shared.some((topic) => /^(tx|slot|number) /.test(topic))) isRoutineElection = false;
-    if (epoch !== undefined && isRoutineElection) score -= kind === 'node lead' ? 0 : 14;
-    epochs.add(`${actor} ${category} ${epoch}`);
-    if (row > last) score -= row > nextCrash ? 9 : 4.5;
-    if (row < startupEnd && kind !== 'node lead') score -= 6;
-    if (sends.length > 0 && transactions.length > 0) score += 1.5;
-    if ([row, ...sends].some((one) => related.has(one))) score += row > nextCrash ? 12.5 : 8;
-    // Among equals, the event closest to the end of the evidence wins.
-    // The first of a message's retransmissions stands for all, unless in a long run a later one is clearly more relevant.
-    if (repeated === undefined || (isBusy && score >= repeated.score + 1))
-      candidates.set(key, { row, category, repeats: [], score: score + 1 / (2 + Math.abs(last - row) / 50) });
-    else if (row <= last) {
-      repeated.repeats.push(row);
-      repeated.score = Math.max(repeated.score, score);
-    }
-  }
-  return [...candidates.values()];
+    const epoch = JSON.stringify(body.term ?? body.ballot);
+    if (epoch === undefined) return score;
+    // The first message of each type in an epoch shows the election. The later ones are routine.
+    const key = `${actor} ${category} ${epoch}`;
+    if (hasFaults && !seen.has(key)) score += 2;
+    seen.add(key);
+    // The first election is over once a message with an epoch carries data.
+    if (topics.some((topic) => /^(tx|slot|number) /.test(topic))) isRoutineElection = false;
+    if (isRoutineElection && kind !== 'node lead') score -= 14;
+    return score;
+  };
 }
 
 /**
@@ -220,13 +313,6 @@ function isSingledOut(history: History, row: number): boolean {
   return kindNameAt(history, row) === 'relay send' && findDelay(history, row)?.isSelective === true;
 }
 
-/** Returns the keys that an event, or the request that it answers, is about. */
-export function listKeysOfEvent(history: History, row: number): string[] {
-  return [row, findRequest(history, row)]
-    .flatMap((one) => [...topicsOf(history, one).keys()])
-    .filter((topic) => topic.startsWith('key '));
-}
-
 /** Whether an event is a heartbeat or a similar message that is not part of the violation. */
 function isBackground(history: History, row: number, focus: Focus): boolean {
   const type = history.types[history.type[row]!] ?? '';
@@ -261,31 +347,6 @@ function findDecidingVotes(history: History, rows: readonly number[]): Set<numbe
   return new Set([...votes, ...causesOf(votes)]);
 }
 
-/** Returns the request that an event answers, or the event itself. */
-function findRequest(history: History, row: number): number {
-  return history.ref[row]! < 0 ? row : history.ref[row]!;
-}
-
-/** Returns the topics of the witness, and the slots that carried its transactions. */
-function collectTopics(
-  history: History,
-  witness: readonly number[],
-  rows: readonly number[],
-  focus: Focus,
-): Map<string, number> {
-  const carriers = witness.map((row) => findCarrier(history, row));
-  const sources = [...witness, ...carriers, ...carriers.map((row) => findRequest(history, row))];
-  const topics = new Map(sources.flatMap((row) => [...topicsOf(history, row)]));
-  for (const value of focus.values) topics.set(`tx ${JSON.stringify(value)}`, 6);
-  for (const row of rows) {
-    const own = [...topicsOf(history, row).keys()];
-    const slots = own.filter((topic) => /^(slot|number) /.test(topic));
-    if (slots.length === 1 && !topics.has(slots[0]!) && own.some((one) => one.startsWith('tx ') && topics.has(one)))
-      topics.set(slots[0]!, 4);
-  }
-  return topics;
-}
-
 /** Scores what the participant of each witness event received or did just before it, and did just after it. */
 function scoreNeighbors(history: History, witness: readonly number[], rows: readonly number[]): Map<number, number> {
   const scores = new Map<number, number>();
@@ -315,26 +376,4 @@ function scoreNeighbors(history: History, witness: readonly number[], rows: read
     );
   }
   return scores;
-}
-
-/** The fields that say what an event is about, with how strongly a shared value relates two events. */
-const TOPIC_WEIGHTS = new Map(
-  Object.entries({ tx: 6, snapshot: 6, slot: 5, number: 5, height: 4, key: 4, account: 2, ballot: 1, term: 1 }),
-);
-const MAX_DEPTH = 4;
-const MAX_ELEMENTS = 16;
-
-/** Returns what an event is about, as strings such as `tx c1-1` with their weights. Nested fields count too. */
-function topicsOf(history: History, row: number): Map<string, number> {
-  const topics = new Map<string, number>();
-  const visit = (value: unknown, depth: number): void => {
-    if (typeof value !== 'object' || value === null || depth > MAX_DEPTH) return;
-    for (const [name, field] of Object.entries(Array.isArray(value) ? value.slice(0, MAX_ELEMENTS) : value)) {
-      const weight = TOPIC_WEIGHTS.get(name);
-      if (weight === undefined) visit(field, depth + 1);
-      else topics.set(`${name} ${JSON.stringify(field)}`, weight);
-    }
-  };
-  visit(history.body(row), 0);
-  return topics;
 }
