@@ -12,8 +12,10 @@ export function rowsOfKind(history: History, v: EventSourceName, k: string | und
 }
 
 /**
- * Returns, for each entry of `history.kinds`, whether it is one of these kinds of local event. The names are looked up,
- * not compared, so that `checkOnSoundEvidence` sees what a checker depends on even if no such event occurs.
+ * Returns, for each entry of `history.kinds`, whether it is one of these kinds of local event.
+ *
+ * It must call `history.kindOf` for each name. `checkOnSoundEvidence` watches those calls to learn whether a checker
+ * depends on a kind of event that a node has reported wrongly.
  */
 export function localEventMask(history: History, names: readonly string[]): boolean[] {
   const wanted = names.map((name) => history.kindOf('node', name));
@@ -33,7 +35,10 @@ const byKind: (history: History) => readonly Int32Array[] = oncePerHistory(({ ki
   const counts = new Int32Array(kinds.length);
   for (let row = 0; row < length; row++) counts[kind[row]]++;
   const rows = Array.from(counts, (count) => new Int32Array(count));
-  counts.fill(0);
-  for (let row = 0; row < length; row++) rows[kind[row]][counts[kind[row]]++] = row;
+  const filled = new Int32Array(kinds.length);
+  for (let row = 0; row < length; row++) {
+    const position = filled[kind[row]]++;
+    rows[kind[row]][position] = row;
+  }
   return rows;
 });

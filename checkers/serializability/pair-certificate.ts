@@ -8,10 +8,14 @@ import type { DependencyEdge, DirectAnomaly } from './result.js';
 export const MAX_VERIFIABLE_TRANSACTIONS = 10;
 
 /**
- * Builds the certificate for a direct anomaly. The verifier ignores versions whose writer the certificate does not
- * name. So it also names the writers of the last external version that each operation observed or replaced and, for two
- * reads of a key, of the first elements in which they differ. A long cycle in the version order becomes a cycle
- * certificate instead.
+ * Builds the certificate for a direct anomaly: micro-operations that contradict each other without a dependency cycle,
+ * such as two reads of a list that disagree on its order. A certificate of the kind `pair` lists those operations, and the
+ * verifier confirms that no order of their transactions explains them.
+ *
+ * The verifier ignores a version unless the certificate also lists its write, so the writes that matter are added. An
+ * anomaly with too many operations is a cycle in the version order, and gets a cycle certificate instead.
+ *
+ * `owner` has the transaction of each micro-operation.
  */
 export function buildPairCertificate(
   log: Transactions,
@@ -21,31 +25,39 @@ export function buildPairCertificate(
 ): Certificate {
   if (operations.length > MAX_VERIFIABLE_TRANSACTIONS)
     return buildCycleCertificate(level, versionCycle(operations, owner));
-  const { micro, version, replaced, lists, list } = log;
-  const writer = new Int32Array(log.versions).fill(-1);
-  for (const [op, v] of version.entries()) if (micro[op] === MICRO_OP.write) writer[v] = op;
-  const observed = operations.map((op) => {
-    if (micro[op] === MICRO_OP.write) return Int32Array.of(replaced?.[op] ?? UNKNOWN_VERSION);
-    return lists === undefined ? version.subarray(op, op + 1) : lists.subarray(list![op], list![op + 1]);
-  });
-  const lastExternal = observed.map((all, i) => all.findLast((v) => owner[writer[v]!] !== owner[operations[i]!]));
-  const [firstRead, secondRead] = observed.filter((_, i) => micro[operations[i]!] === MICRO_OP.read);
-  const firstDifference = firstRead?.findIndex((v, i) => v !== secondRead?.[i]) ?? -1;
-  const differing =
-    secondRead === undefined
-      ? []
-      : firstDifference < 0
-        ? [secondRead[firstRead!.length]]
-        : [firstRead![firstDifference], secondRead[firstDifference]];
-  const writers = [...lastExternal, ...differing].map((v) => writer[v ?? -1] ?? -1);
+  const { micro, version } = log;
+  const writeOf = new Int32Array(log.versions).fill(-1);
+  for (const [op, written] of version.entries()) if (micro[op] === MICRO_OP.write) writeOf[written] = op;
+  // For each operation, the last version that it observed and that its own transaction did not write.
+  const lastExternal = operations.map((op) =>
+    listObservedVersions(log, op).findLast((observed) => owner[writeOf[observed]!] !== owner[op]),
+  );
+  const [firstRead, secondRead] = operations
+    .filter((op) => micro[op] === MICRO_OP.read)
+    .map((op) => listObservedVersions(log, op));
+  const differing = secondRead === undefined ? [] : findFirstDifference(firstRead!, secondRead);
+  const writes = [...lastExternal, ...differing].map((needed) => writeOf[needed ?? -1] ?? -1);
   return {
     kind: 'pair',
     level,
     anomaly: rule,
-    operations: [...new Set([...operations, ...writers])].filter((op) => op >= 0),
+    operations: [...new Set([...operations, ...writes])].filter((op) => op >= 0),
   };
 }
 
+/** Returns the versions that a read returned, or the one that a write replaced. */
+function listObservedVersions({ micro, version, replaced, lists, list }: Transactions, op: number): Int32Array {
+  if (micro[op] === MICRO_OP.write) return Int32Array.of(replaced?.[op] ?? UNKNOWN_VERSION);
+  return lists === undefined ? version.subarray(op, op + 1) : lists.subarray(list![op], list![op + 1]);
+}
+
+/** Returns the versions at the first position where two reads differ. A read that is too short has none there. */
+function findFirstDifference(first: Int32Array, second: Int32Array): (number | undefined)[] {
+  const position = first.findIndex((version, i) => version !== second[i]);
+  return position < 0 ? [second[first.length]] : [first[position], second[position]];
+}
+
+/** Links each write's transaction to the next one's with a write-write edge, and the last to the first. */
 function versionCycle(operations: readonly number[], owner: Int32Array): DependencyEdge[] {
   return operations.flatMap((op, i) => {
     const before = operations.at(i - 1)!;

@@ -6,6 +6,17 @@ import { CheckerError } from '../checker.js';
 import type { UserRule } from './call-rule.js';
 import { findRealm } from './operations.js';
 
+/**
+ * A user's rules are named functions in two sections, `always` and `eventually`. A module can export them in three ways:
+ *
+ *     export default { always: {...} }              the main export
+ *     export const always = {...}                   a section
+ *     export const payments = { always: {...} }     a rule group
+ *
+ * A rule that is silently left out would let a run pass. So every export that looks like rules is either merged or refused
+ * with an error. `Object(value)` lets this file read the fields of any value, even of null.
+ */
+
 const SECTIONS = ['always', 'eventually'] as const;
 const PARAMETERS = { always: '(operation, earlier)', eventually: '(finalReads, operations)' };
 
@@ -25,52 +36,71 @@ export function mergeExportedRules(module: unknown, label: string, isFile: boole
   let main = mainExportOf(module);
   if (Object(main).check && SECTIONS.some((section) => hasRule(Object(main)[section])))
     throw new CheckerError(`${label} has both "check" and rules, which would not run`, ['one file for each']);
-  if (main === module) {
+  const hasDefaultExport = main !== module;
+  if (!hasDefaultExport) {
     if (!looksLikeRules(main)) return main;
-    main = Object.fromEntries(
-      Object.entries(Object(module)).filter(
-        ([key, value]) => isSection(key) || !(isRuleGroup(value) || (isFile && isHelper(key, value))),
-      ),
-    );
+    main = withoutGroupsAndHelpers(module, isFile);
   }
+  // A CommonJS module that was compiled from TypeScript has its named exports under `default`.
   const named = [module, Object(module).default].flatMap((level) =>
     level === main ? [] : Object.entries(Object(level)),
   );
-  const used = [main, ...Object.values(Object(main))].map((value) => Object(value).check);
-  const [unused] =
-    named.find(([key, value]) => key !== 'default' && isChecker(value) && !used.includes(Object(value).check)) ?? [];
-  if (unused !== undefined)
-    throw new CheckerError(`${label} also exports the checker "${unused}", which would not run`, ['one file for each']);
-  const sections = named.flatMap(([key, value]): [string, unknown][] => {
-    if (key === 'default' || typeof value !== 'object' || value === null) return isSection(key) ? [[key, value]] : [];
-    const entries = Object.entries(looksLikeRules({ [key]: value }) ? { [key]: value } : value);
-    return entries.filter(([name, rules]) =>
-      isSection(name) ? hasRule(rules) : looksLikeRules({ [name]: rules }) && hasFunction(rules),
-    );
-  });
+  rejectUnusedChecker(main, named, label);
+  const sections = named.flatMap(([key, value]) => listSectionsOfExport(key, value));
   if (sections.length === 0) return main;
   if (!looksLikeRules(main))
     throw new CheckerError(`${label} exports rules beside a default export that has none`, ['one file for each']);
   const merged: Record<string, unknown> = { ...(main as object) };
-  for (const [section, rules] of sections) {
-    if (merged[section] === rules) continue;
-    const known = Object(merged[section]);
-    const added = Object.entries(Object(rules)).filter(([, run]) => !Object.values(known).includes(run));
-    const [twice] = added.find(([name]) => Object.hasOwn(known, name)) ?? [];
-    if (twice !== undefined) throw new CheckerError(`${label} exports two rules "${twice}"`, ['different names']);
-    // `parseRules` refuses a section that is a function or inherits one.
-    merged[section] = [known, rules].find((one) => typeof one === 'function' || findInheritedRule(one)) ?? {
-      ...known,
-      ...Object.fromEntries(added),
-    };
-  }
+  for (const [section, rules] of sections)
+    if (merged[section] !== rules) merged[section] = mergeSection(Object(merged[section]), rules, label);
   return merged;
+}
+
+type NamedValue = [name: string, value: unknown];
+
+/** Keeps the sections, and any unknown export that `parseRules` must report. */
+function withoutGroupsAndHelpers(module: unknown, isFile: boolean): object {
+  const isOmitted = (key: string, value: unknown) => isRuleGroup(value) || (isFile && isHelper(key, value));
+  return Object.fromEntries(
+    Object.entries(Object(module)).filter(([key, value]) => isSection(key) || !isOmitted(key, value)),
+  );
+}
+
+/** Throws if a named export is a checker that is neither the main export nor one of its fields. */
+function rejectUnusedChecker(main: unknown, named: readonly NamedValue[], label: string): void {
+  const usedChecks = [main, ...Object.values(Object(main))].map((value) => Object(value).check);
+  for (const [key, value] of named)
+    if (key !== 'default' && isChecker(value) && !usedChecks.includes(Object(value).check))
+      throw new CheckerError(`${label} also exports the checker "${key}", which would not run`, ['one file for each']);
+}
+
+/** Returns the export itself if it is a section, or else the sections in it. Misspelled ones count, so that they are reported. */
+function listSectionsOfExport(key: string, value: unknown): NamedValue[] {
+  if (key === 'default' || typeof value !== 'object' || value === null) return isSection(key) ? [[key, value]] : [];
+  const resemblesSection = (name: string) => looksLikeRules({ [name]: undefined });
+  const candidates: NamedValue[] = resemblesSection(key) ? [[key, value]] : Object.entries(value);
+  return candidates.filter(([name, rules]) =>
+    isSection(name) ? hasRule(rules) : resemblesSection(name) && hasFunction(rules),
+  );
+}
+
+/** Adds rules to a section. A function that is exported twice counts once, but two functions must not share a name. */
+function mergeSection(known: object, rules: unknown, label: string): unknown {
+  const added = Object.entries(Object(rules)).filter(([, run]) => !Object.values(known).includes(run));
+  for (const [name] of added)
+    if (Object.hasOwn(known, name)) throw new CheckerError(`${label} exports two rules "${name}"`, ['different names']);
+  // Copying would hide that a section is a function or inherits one. It is returned as it is, for `parseRules` to refuse.
+  const invalid = [known, rules].find((one) => typeof one === 'function' || findInheritedRule(one));
+  return invalid ?? { ...known, ...Object.fromEntries(added) };
 }
 
 const hasFunction = (value: unknown) => Object.values(Object(value)).some((field) => typeof field === 'function');
 const hasRule = (section: unknown) => hasFunction(section) || findInheritedRule(section) !== undefined;
 const isChecker = (value: unknown) => typeof Object(value).check === 'function' && 'rules' in Object(value);
-/** A file may export functions and constants beside its sections. An object of functions is more likely a misnamed section. */
+/**
+ * A file may export functions and constants beside its sections. A name with a space is more likely a misplaced rule, and an
+ * object of functions a misnamed section.
+ */
 const isHelper = (key: string, value: unknown) =>
   !key.includes(' ') && (typeof value === 'function' || !hasFunction(value));
 const isRuleGroup = (value: unknown) =>

@@ -20,6 +20,14 @@ import {
   reportsStep,
 } from './migrations.js';
 
+/**
+ * A migration moves accounts from a source cluster to a target. The source freezes each account, the target stages a copy
+ * of it, and then either the accounts move or the migration is rolled back. This file checks that no cluster locks or
+ * changes an account that it does not own, or that it has frozen.
+ *
+ * A `group` is the index of a cluster, or -1 if there is no such cluster.
+ */
+
 function formatChange(history: History, { node, action, account, tx }: AccountChange): string {
   return `${node} ${action === 'hold' ? 'locked' : 'changed'} account ${formatAccount(history, account)} for ${tx}`;
 }
@@ -34,7 +42,7 @@ function changeStep(history: History, { node, action, account, tx, row }: Accoun
 /** Only the cluster that owns an account may lock or change it. Reports each account once. */
 export function checkWritesByOwner(findings: FindingsBuilder): void {
   const { history, unjudged } = findings;
-  const { ofAccount, names } = ownershipTimelineOf(history);
+  const { ofAccount: ownerOf, names } = ownershipTimelineOf(history);
   for (const [account, { changes }] of firstChangesOf(history)) {
     if (untrackedAccountsOf(history).has(account)) {
       unjudged(
@@ -44,27 +52,29 @@ export function checkWritesByOwner(findings: FindingsBuilder): void {
       );
       continue;
     }
-    const isForeign = ({ group, row }: AccountChange) => group !== ofAccount(account, row);
+    const isForeign = ({ group, row }: AccountChange) => group !== ownerOf(account, row);
     const change = changes.find((one) => isForeign(one) && reportsChanges(history, one.group));
-    if (change !== undefined && ofAccount(account) >= 0) reportForeignWrite(findings, change);
+    const hasFinalOwner = ownerOf(account) >= 0;
+    if (change !== undefined && hasFinalOwner) reportForeignWrite(findings, change);
   }
-  for (const { source, target, moves } of observedMigrationsOf(history).migrations.values())
-    for (const group of moves.size > 0 ? [source, target] : [])
+  // A cluster that took part in a move could hide a violation by not reporting its changes.
+  for (const { source, target, moves } of observedMigrationsOf(history).migrations.values()) {
+    if (moves.size === 0) continue;
+    for (const group of [source, target])
       if (group >= 0 && !reportsChanges(history, group))
         unjudged('non-owner', 'unsupported', `not every node of ${names[group]} reports its balance changes`);
+  }
 }
 
-/** The cause is the last migration that involved both the account and the cluster. */
+/** The cause is the last migration that was to bring the account to the cluster, or that had taken it away. */
 function reportForeignWrite({ history, lazyViolation }: FindingsBuilder, change: AccountChange): void {
   const { account, group, row } = change;
-  const { ofAccount, names } = ownershipTimelineOf(history);
+  const { ofAccount: ownerOf, names } = ownershipTimelineOf(history);
+  const hasMovedAway = (one: ObservedMigration) => one.source === group && (one.moves.get(account)?.row ?? row) < row;
   const migration = migrationsByAccountOf(history)
     .get(account)!
-    .findLast(
-      (one) =>
-        one.row < row && (one.target === group || (one.source === group && (one.moves.get(account)?.row ?? row) < row)),
-    );
-  const observation = `${formatChange(history, change)}, but ${names[ofAccount(account, row)]} owned the account.`;
+    .findLast((one) => one.row < row && (one.target === group || hasMovedAway(one)));
+  const observation = `${formatChange(history, change)}, but ${names[ownerOf(account, row)]} owned the account.`;
   const failure = migration?.target === group ? failureOf(history, migration) : undefined;
   lazyViolation(failure === undefined ? 'non-owner' : 'rollback', () => {
     if (migration === undefined) return [observation, changeStep(history, change)];
@@ -109,7 +119,10 @@ export function checkFrozenAccounts(findings: FindingsBuilder, migration: Observ
     const end = moves.get(account) ?? rollback;
     const { changes = [], rows = [] } = firstChangesOf(history).get(account) ?? {};
     const change = changes[firstAbove(rows, freeze.row)];
-    if (change?.group !== source || change.row > (end?.row ?? history.length)) continue;
+    // Only the first change after the freeze matters. One by another cluster is left to `checkWritesByOwner`.
+    if (change?.group !== source) continue;
+    const wasFrozen = change.row <= (end?.row ?? history.length);
+    if (!wasFrozen) continue;
     const unreported = possibleEndsOf(migration).find((kind) => !reportsStep(history, source, kind));
     if (unreported !== undefined)
       unjudged('frozen', 'unsupported', `not every node of ${from} reports "${unreported}" events`);

@@ -30,6 +30,7 @@ export function tokenText(tokens: TokenTable, token: ValueToken): string {
 }
 
 export function tokenOf(tokens: TokenTable, value: LogScalar): ValueToken {
+  // Adding 0 turns -0 into 0, so that both have one token.
   if (typeof value === 'number' && Number.isSafeInteger(value)) return value + 0;
   if (typeof value === 'bigint' && BigInt(Number(value)) === value && Number.isSafeInteger(Number(value))) {
     return Number(value);
@@ -48,6 +49,7 @@ export function formatToken(tokens: TokenTable, token: ValueToken): string {
 
 /** Returns a 32-bit hash of a seed and a token. */
 export function hashToken(seed: number, token: ValueToken): number {
+  // A token may end in .5, so only its double is an integer. Both 32-bit halves of that are mixed into the hash.
   const doubled = token * 2;
   const low = doubled | 0;
   const high = low === doubled ? 0 : Math.floor(doubled / 2 ** 32) | 0;

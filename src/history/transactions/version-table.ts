@@ -1,8 +1,11 @@
 import { createTokenTable, formatToken, hashToken, type TokenTable, type ValueToken } from './tokens.js';
 
 /**
- * Assigns dense IDs to keys and to versions, which are (key, value) pairs. The hash tables use open addressing and hold
- * only IDs. Entries are compared through the typed columns.
+ * Assigns consecutive IDs to keys and to versions, which are (key, value) pairs.
+ *
+ * Each has two lookups. A small integer indexes an array directly, which holds the ID plus 1, so that 0 means absent.
+ * Anything else goes into a hash table with open addressing, in which -1 marks a free slot. A hash table holds only IDs,
+ * and an entry is compared by looking its ID up in `keyToken`, or in `keyOf` and `value`.
  */
 export interface VersionTable {
   readonly tokens: TokenTable;
@@ -10,22 +13,26 @@ export interface VersionTable {
   keyTable: Int32Array;
   /** For each key, its token in the log. */
   keyToken: Float64Array;
+  /** The number of keys. */
   keys: number;
   /** A direct lookup for keys that are small integers. It holds the key ID plus 1. */
   readonly smallKeys: Int32Array;
   /** The hash table of version IDs. */
   table: Int32Array;
   /**
-   * A direct lookup for small integer values. Each key has a row, and `pool[rowAt[key] + value]` is the version ID plus
-   * 1 for values below `rowLength[key]`. Most logs count the values of a key up from 1, so they need no hashing.
+   * A direct lookup for small integer values. Each key has a row, which is a slice of `pool`. For a value below
+   * `rowLength[key]`, `pool[rowAt[key] + value]` is the version ID plus 1.
+   * Most logs count the values of a key up from 1, so they need no hashing.
    */
   pool: Int32Array;
+  /** The length of the used part of `pool`. */
   pooled: number;
   rowAt: Int32Array;
   rowLength: Int32Array;
   /** For each version, its key and its value. */
   keyOf: Int32Array;
   value: Float64Array;
+  /** The number of versions. */
   count: number;
   /** The number of versions in the hash table. */
   hashed: number;
@@ -52,9 +59,13 @@ export function createVersionTable(): VersionTable {
   };
 }
 
+function isIndexBelow(token: ValueToken, limit: number): boolean {
+  return token >= 0 && token < limit && token === (token | 0);
+}
+
 /** Returns the ID of a key. */
 export function internKey(versions: VersionTable, token: ValueToken): number {
-  if (token >= 0 && token < SMALL_KEYS && token === (token | 0)) {
+  if (isIndexBelow(token, SMALL_KEYS)) {
     const known = versions.smallKeys[token]!;
     if (known > 0) return known - 1;
     versions.smallKeys[token] = versions.keys + 1;
@@ -75,7 +86,8 @@ export function internKey(versions: VersionTable, token: ValueToken): number {
 /** Returns the ID of the version that has this key and value. */
 export function internVersion(versions: VersionTable, key: number, value: ValueToken): number {
   const length = versions.rowLength[key]!;
-  if (value >= 0 && value < length * 2 + INITIAL_ROW_LENGTH && value === (value | 0)) {
+  // A value far beyond the row is hashed, because the row would be mostly empty.
+  if (isIndexBelow(value, length * 2 + INITIAL_ROW_LENGTH)) {
     if (value >= length) growRow(versions, key, value);
     const index = versions.rowAt[key]! + value;
     const known = versions.pool[index]!;
@@ -176,10 +188,10 @@ function rehash(versions: VersionTable): void {
   const { table: before, keyOf: keys, value: values, rowLength, count } = versions;
   const mask = before.length * 2 - 1;
   const table = new Int32Array(mask + 1).fill(-1);
-  // The order of the old table would be random access to the columns.
+  // Going by ID reads the columns sequentially, which is faster than going through the old table.
   for (let version = 0; version < count; version++) {
     const value = values[version]!;
-    const isInRow = value >= 0 && value < rowLength[keys[version]!]! && value === (value | 0);
+    const isInRow = isIndexBelow(value, rowLength[keys[version]!]!);
     if (isInRow) continue;
     let slot = hashToken(keys[version]!, value) & mask;
     while (table[slot]! >= 0) slot = (slot + 1) & mask;

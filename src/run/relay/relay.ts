@@ -73,7 +73,10 @@ export interface Relay
   observe(node: string, kind: string): void;
   /** Takes all roles from a node, although its process keeps running. */
   dropRoles(node: string): void;
-  /** These three let messages that travel outside the relay meet the same faults, network and waiting steps. */
+  /**
+   * Members send their traffic directly, not through the relay. With these three, it gets the same faults (`filter`) and
+   * network conditions (`network`), and can end a step that waits for a message (`watcher`).
+   */
   readonly filter: FaultFilter;
   readonly network: BaselineNetwork;
   readonly watcher: Pick<ConditionWatcher, 'onSend'>;
@@ -105,6 +108,7 @@ const LONG_DELAY = 1e9;
 
 export function createRelay(options: RelayOptions): Relay {
   const { seed, nodes, clients, now, schedule, record, observer, traits = traitsOf(undefined) } = options;
+  // A service is a participant that the harness plays itself, such as one of Maelstrom's key-value stores.
   const { harness, services } = traits;
   const { surface = NO_FAULT_SURFACE } = options;
   const participants = [...nodes, ...clients, ...services, harness];
@@ -131,9 +135,10 @@ export function createRelay(options: RelayOptions): Relay {
     },
     apply: options.applyFault,
   });
-  let isSpared = options.awaitsStart === true;
-  if (isSpared) injector.stop(() => {});
-  const network = { ...options.network, ...(isSpared && { isSpared: () => isSpared }) };
+  // Until `startFaults`, the injector is stopped, and the network neither loses nor duplicates messages.
+  let isAwaitingStart = options.awaitsStart === true;
+  if (isAwaitingStart) injector.stop(() => {});
+  const network = { ...options.network, ...(isAwaitingStart && { isSpared: () => isAwaitingStart }) };
   const watcher = createConditionWatcher(roles);
   const intake = createPublicationIntake({
     participants,
@@ -193,12 +198,15 @@ export function createRelay(options: RelayOptions): Relay {
       const packet = intake.acceptMessage(from, incarnation, to, payload, order);
       if (packet === undefined) return observer?.onMalformed(from, payloadSize(payload));
       observer?.onSend(packet);
+      // The router has not added any delay yet.
+      const sentAt = packet.due;
       // Retries to a participant that is down may continue forever, so they do not count as activity.
       if (!packet.isBackground && !receivers.isDown(to)) {
-        lastPublication = packet.due;
+        lastPublication = sentAt;
         if (from !== harness && to !== harness) activityCount++;
       }
-      if (options.knownTypes?.has(packet.type) === false && nodes.includes(from)) lastUnknownType = packet.due;
+      if (options.knownTypes?.has(packet.type) === false && nodes.includes(from)) lastUnknownType = sentAt;
+      // A node may need the reply of a service or a peer before it can answer `init`.
       if (services.length > 0 && to !== harness) receivers.admitServers(from);
       router.route(packet);
       watcher.onSend(packet);
@@ -212,7 +220,8 @@ export function createRelay(options: RelayOptions): Relay {
     dropRoles: roles.nodeStopped,
     observe(node, kind) {
       // A new leader has recovery work to do, and in a one-node cluster no message would reveal that.
-      if (roles.beforeEvent(node, kind)) lastPublication = now();
+      const hasGainedRole = roles.beforeEvent(node, kind);
+      if (hasGainedRole) lastPublication = now();
       injector.onReport(node, kind);
       roles.afterEvent(node, kind);
       watcher.onReport(node, kind);
@@ -221,7 +230,7 @@ export function createRelay(options: RelayOptions): Relay {
     network,
     watcher,
     startFaults(episode) {
-      isSpared = false;
+      isAwaitingStart = false;
       injector.start(episode);
     },
     stopFaults: injector.stop,

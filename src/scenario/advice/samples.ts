@@ -1,14 +1,17 @@
-/** Writes valid values for example lines, with the scenario's own nodes and accounts. */
+/**
+ * An error message about a scenario may show an example of a correct line. This file writes the values in such examples.
+ * They use the scenario's own nodes and accounts, so that the user can copy the line.
+ */
 
 import type { System } from '../../banks/system/system.js';
 import { traitsOf } from '../../history/traits.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 import { MAX_SCENARIO_NODES } from '../schema/nodes.js';
 
-/** By the `format` that an argument's schema has. */
+/** The names that an example may use for an argument whose schema has `format: node` or `format: account`. */
 export type SampleNames = Record<'node' | 'account', string[]>;
 
-/** Nothing has validated `scenario` yet. */
+/** `scenario` has not been validated, so any of its fields may be missing or have the wrong type. */
 export function listSampleNames(scenario: Record<string, unknown>, system: System): SampleNames {
   const count = Object(scenario.nodes).count ?? system.spec.members?.count ?? 3;
   const length = Number.isInteger(count) && count > 0 && count <= MAX_SCENARIO_NODES ? count : 3;
@@ -32,6 +35,7 @@ function listAccounts(system: System, config: unknown, nodes: string[]): string[
 
 /** Formats the required arguments of an operation that the first node receives. */
 export function formatSampleArguments(schema: GrammarSchema, { node, account }: SampleNames): string {
+  // An argument that names a node, such as a payee, should differ from the first node. So those are taken from the end.
   return formatSample(schema, { node: node.toReversed(), account: [...account] });
 }
 
@@ -41,15 +45,17 @@ export function formatSample(schema: GrammarSchema, unused: Record<string, strin
   const named = unused[format]?.shift() ?? words?.[0] ?? schema.const;
   if (named !== undefined) return String(named);
   if (anyOf !== undefined) return formatSample(anyOf[0], unused);
-  // Only the steps of a transaction have no schema for their parts.
-  if (type === 'array' && items === undefined && schema.minItems === 3) return '[r, 1, null]';
+  // A transaction's micro-operation, [function, key, value], is the only triple whose schema has no `items`.
+  const isMicroOperation = type === 'array' && items === undefined && schema.minItems === 3;
+  if (isMicroOperation) return '[r, 1, null]';
   if (type === 'array') {
     const parts: GrammarSchema[] = [items ?? []].flat();
     return `[${parts.map((item) => formatSample(item, unused)).join(', ')}]`;
   }
   if (type === 'object')
     return `{${required.map((key: string) => `${key}: ${formatSample(properties[key] ?? {}, unused)}`).join(', ')}}`;
-  return type === 'string' ? 'a' : type === 'boolean' ? 'true' : String(Math.max(1, minimum));
+  if (type === 'string') return 'a';
+  return type === 'boolean' ? 'true' : String(Math.max(1, minimum));
 }
 
 /** Formats a value as YAML on one line. */

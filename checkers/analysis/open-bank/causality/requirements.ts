@@ -1,12 +1,17 @@
 /**
- * Balances do not name the transfers that they include, so each read must be explained by a cut with the right sums. The
- * guarantees restrict the cuts:
+ * Balances do not name the transfers that they include, so a search must choose a set of transfers for each read.
+ *
+ * The transfers are divided into chains, such as one for each session, and a replica applies each chain in order. A set of
+ * transfers is therefore a cut: for each chain, the number of its transfers that are included. The cut [2, 0] has the first
+ * two transfers of chain 0, and none of chain 1. A read's cut must give the balances that it returned. The guarantees
+ * restrict the cuts further:
  *
  *     monotonic-writes      a cut with a transfer has that session's earlier transfers
  *     writes-follow-reads   a cut with a transfer has the cuts of that session's earlier reads
  *     causal-order          both, and a cut has the reader's own transfers and the cuts of its earlier reads
  *
- * For the first two, what a session's earlier read at the same node required still holds, as it does for a store.
+ * For the first two, what a session's earlier read at the same node required still holds, as it does in the
+ * checks of key-value stores. Reads are identified by their index in `reads`, and -1 means none.
  */
 
 import type { WorkLimit } from '../../stores/causal-graph.js';
@@ -18,22 +23,26 @@ export type Cut = Int32Array;
 
 export type CutRequirements = ReturnType<typeof createCutRequirements>;
 
-/** The steps that creating a cut is worth, for each chain. They also bound the memory. */
+/** What a new cut costs of the search's budget, for each chain. Charging for it bounds the search's memory too. */
 const CUT_STEPS = 4;
 
 /** Holds the cuts that were assigned to the reads so far, in their order, and derives what the next read must include. */
 export function createCutRequirements({ chains, reads }: LedgerSessions, guarantee: LedgerGuarantee, limit: WorkLimit) {
   const empty: Cut = new Int32Array(chains.length);
-  /** For each read: its cut, the union of its session's cuts so far, and what the session's later reads at its node must include. */
+  const cutCost = CUT_STEPS * (chains.length + 10);
+  /** For each read, its cut. */
   const assigned: Cut[] = [];
+  /** For each read, the union of its cut and those of its session's earlier reads. */
   const observed: Cut[] = [];
+  /** For each read, what its session's later reads at the same node must include. */
   const required: Cut[] = [];
-  /** For each prefix of a chain: what it needs, and the last read on whose cut that depends. */
+  /** Caches `needsOf` by chain and count. An entry is valid until `lastRead` or an earlier read gets another cut. */
   const prefixes = chains.map(() => [{ needs: empty, lastRead: -1 }]);
 
+  /** Returns the union of two cuts. */
   function join(a: Cut, b: Cut): Cut {
     if (a === empty || b === empty) return a === empty ? b : a;
-    limit.steps -= CUT_STEPS * (chains.length + 10);
+    limit.steps -= cutCost;
     const joined = a.slice();
     for (let chain = 0; chain < b.length; chain++) if (b[chain] > joined[chain]) joined[chain] = b[chain];
     return joined;
@@ -41,7 +50,7 @@ export function createCutRequirements({ chains, reads }: LedgerSessions, guarant
 
   function withTransfer(cut: Cut, transfer: SessionTransfer | undefined): Cut {
     if (transfer === undefined || cut[transfer.chain] >= transfer.count) return cut;
-    limit.steps -= CUT_STEPS * (chains.length + 10);
+    limit.steps -= cutCost;
     return cut.with(transfer.chain, transfer.count);
   }
 
@@ -67,6 +76,7 @@ export function createCutRequirements({ chains, reads }: LedgerSessions, guarant
       limit.steps -= chains.length;
       if (needs.every((count, other) => count <= closed[other])) continue;
       closed = join(closed, needs);
+      // The added transfers may need others in any chain, so start again.
       chain = -1;
     }
     return closed;
@@ -81,7 +91,7 @@ export function createCutRequirements({ chains, reads }: LedgerSessions, guarant
       if (guarantee !== 'causal-order') return required[previousAtNode] ?? empty;
       return close(withTransfer(join(observed[previous] ?? empty, assumed), lastTransfer));
     },
-    /** Forgets the cuts of all later reads. */
+    /** Gives a read its cut, and forgets what was derived from the cuts of this read and later ones. */
     assign(read: number, cut: Cut): void {
       const { previous, previousAtNode } = reads[read];
       for (const known of prefixes) while (known.at(-1)!.lastRead >= read) known.pop();

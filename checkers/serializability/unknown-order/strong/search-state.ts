@@ -7,6 +7,19 @@ import { beginPoint, commitPoint, type OrderingProblem, transactionOfPoint } fro
 import { createRankSet, type RankSet } from './rank-set.js';
 import { indexReadSlots } from './read-slots.js';
 
+/**
+ * The state of a backtracking search for an order in which the transactions could have run. It uses these terms:
+ *
+ *     point            a transaction's begin or commit. Under `serializable`, both are one point (see problem.ts)
+ *     node             a node of the constraint graph: a point, or a helper that only passes constraints on
+ *     to schedule      to append a node to the order. Its predecessors in the graph must be scheduled first
+ *     slot             what a read returned: a version, or the initial state of a key (see read-slots.ts)
+ *     pending reader   a transaction that reads a slot and has not begun. The slot must not be overwritten before it does
+ *     active writer    a transaction with writes that has begun but not committed
+ *
+ * `t` and `u` are transactions, `s` is a slot, and `r` and `w` are indexes into `readOp` and `writeOp`.
+ */
+
 /** The cost of scheduling a point, including undoing it. */
 const STEPS_PER_POINT = 30;
 const STEPS_PER_COMMIT_CHECK = 4;
@@ -18,8 +31,8 @@ const STEPS_PER_COMMIT_CHECK = 4;
  * A commit is allowed once all its predecessors are scheduled and no pending reader needs a version that it replaces.
  * Under snapshot isolation, a writer begins as late as possible, which is never worse: just before its own commit, or
  * before a commit that replaces a version that it reads. It cannot begin while another writer of one of its keys is
- * active. All other points are eager, which is also never worse: helpers, read-only transactions, and begins under
- * `prefix`.
+ * active. All other nodes are eager: they are scheduled as soon as their predecessors are, which is also never worse.
+ * They are helpers, read-only transactions, and begins under the isolation level `prefix`.
  *
  *     a: w x 1     b: w x 2     r: r x 1
  *     after a, b must wait for r; r is read-only, so it is scheduled at once
@@ -77,14 +90,15 @@ export function createOrderSearchState(problem: OrderingProblem, budget: SearchB
   const indegree = new Int32Array(nodes);
   for (let edge = 0; edge < graph.edges; edge++) if (isCounted(edge)) indegree[to[edge]!]!++;
   const isScheduled = new Uint8Array(nodes);
-  // For each slot, its unscheduled readers, and how many of them could begin now.
-  // For each key, its current slot, and the number of its writers that have begun but not committed.
+  /** For each slot, the number of its pending readers, and how many of those could begin now. */
   const pendingReaders = new Int32Array(log.versions + log.keys);
   const readyReaders = new Int32Array(pendingReaders.length);
-  const current = Int32Array.from({ length: log.keys }, (_, key) => log.versions + key);
+  /** For each key, the slot that a read would return now, and the number of its active writers. */
+  const currentSlot = Int32Array.from({ length: log.keys }, (_, key) => log.versions + key);
   const activeWriters = new Int32Array(log.keys);
-  const touched = new Int32Array(log.keys);
-  let touches = 0;
+  /** A set of keys for `mayPendingReadersBegin`. It has the keys whose stamp is `stamp`, so an increment empties it. */
+  const stampOfKey = new Int32Array(log.keys);
+  let stamp = 0;
   for (const s of slot) if (s >= 0) pendingReaders[s]!++;
 
   // `ready` holds the commits without unscheduled predecessors, and `eager` holds the points to schedule at once.
@@ -96,8 +110,10 @@ export function createOrderSearchState(problem: OrderingProblem, budget: SearchB
     if (indegree[node] === 0 && (t < 0 || index.committed[t] === 1)) release(node);
   }
 
+  /** The order so far is `trail[0, trailEnd)`. */
   const trail = new Int32Array(nodes);
   let trailEnd = 0;
+  /** The slots that the scheduled writes have overwritten, as a stack for undoing them. */
   const replaced: number[] = [];
   const deadEnds = createDeadEndSet(byRank.length * points, budget);
   // For each move: the number of points that were scheduled before it.
@@ -121,12 +137,18 @@ export function createOrderSearchState(problem: OrderingProblem, budget: SearchB
     points: () => trail.subarray(0, trailEnd).filter((node) => transactionOfPoint(problem, node) >= 0),
   };
 
+  /** A writer's bit in `deadEnds`. Under snapshot isolation it has two, and the even one stands for its begin. */
+  function commitBitOf(t: number): number {
+    return isSnapshot ? rankOf[t]! * 2 + 1 : rankOf[t]!;
+  }
+
   function isWriter(t: number): boolean {
     return writeFirst[t]! < writeFirst[t + 1]!;
   }
 
   /**
-   * Under snapshot isolation, a writer's begin is scheduled on demand, so edges out of it do not block other points.
+   * Whether an edge counts in `indegree`. Under snapshot isolation, a writer's begin is scheduled on demand, so edges out
+   * of it do not block other points.
    */
   function isCounted(edge: number): boolean {
     if (!isSnapshot || (kind[edge] !== CONSTRAINT_KIND.rw && kind[edge] !== CONSTRAINT_KIND.within)) return true;
@@ -142,14 +164,17 @@ export function createOrderSearchState(problem: OrderingProblem, budget: SearchB
     return true;
   }
 
-  /** For a write of a transaction that may commit: whether no other write of the key can come before it. */
+  /**
+   * For a write of a transaction that may commit: whether no other write of the key can come before it. That holds
+   * if the transaction has also read the key, because another write in between would be a lost update.
+   */
   function isNextWriter(w: number): boolean {
     return isUpdate[w] === 1 && family !== 'prefix';
   }
 
   /** The number of other transactions that have yet to read the version that this write replaces. */
   function otherPendingReaders(t: number, w: number): number {
-    const pending = pendingReaders[current[log.key[writeOp[w]!]!]!]!;
+    const pending = pendingReaders[currentSlot[log.key[writeOp[w]!]!]!]!;
     return isUpdate[w] === 1 && isScheduled[beginPoint(problem, t)] === 0 ? pending - 1 : pending;
   }
 
@@ -158,9 +183,10 @@ export function createOrderSearchState(problem: OrderingProblem, budget: SearchB
     let hasOtherReaders = false;
     for (let w = writeFirst[t]!; w < writeFirst[t + 1]!; w++) {
       const key = log.key[writeOp[w]!]!;
-      if (activeWriters[key]! > (isScheduled[beginPoint(problem, t)] === 1 ? 1 : 0)) return false;
+      const otherActiveWriters = activeWriters[key]! - isScheduled[beginPoint(problem, t)]!;
+      if (otherActiveWriters > 0) return false;
       if (otherPendingReaders(t, w) === 0) continue;
-      if (!isSnapshot || pendingReaders[current[key]!] !== readyReaders[current[key]!]) return false;
+      if (!isSnapshot || pendingReaders[currentSlot[key]!] !== readyReaders[currentSlot[key]!]) return false;
       hasOtherReaders = true;
     }
     return !hasOtherReaders || mayPendingReadersBegin(t);
@@ -171,13 +197,13 @@ export function createOrderSearchState(problem: OrderingProblem, budget: SearchB
    * another of them, with t, or with an active writer.
    */
   function mayPendingReadersBegin(t: number): boolean {
-    touches++;
-    for (let w = writeFirst[t]!; w < writeFirst[t + 1]!; w++) touched[log.key[writeOp[w]!]!] = touches;
+    stamp++;
+    for (let w = writeFirst[t]!; w < writeFirst[t + 1]!; w++) stampOfKey[log.key[writeOp[w]!]!] = stamp;
     return forEachPendingReader(t, (u) => {
       for (let w = writeFirst[u]!; w < writeFirst[u + 1]!; w++) {
         const key = log.key[writeOp[w]!]!;
-        if (activeWriters[key]! > 0 || touched[key] === touches) return false;
-        touched[key] = touches;
+        if (activeWriters[key]! > 0 || stampOfKey[key] === stamp) return false;
+        stampOfKey[key] = stamp;
       }
       return true;
     });
@@ -187,7 +213,7 @@ export function createOrderSearchState(problem: OrderingProblem, budget: SearchB
     const seen = new Set<number>();
     for (let w = writeFirst[t]!; w < writeFirst[t + 1]!; w++) {
       if (otherPendingReaders(t, w) === 0) continue;
-      const s = current[log.key[writeOp[w]!]!]!;
+      const s = currentSlot[log.key[writeOp[w]!]!]!;
       spendSteps(budget, readersFirst[s + 1]! - readersFirst[s]!, 'searching for an order');
       for (let i = readersFirst[s]!; i < readersFirst[s + 1]!; i++) {
         const u = readers[i]!;
@@ -204,7 +230,10 @@ export function createOrderSearchState(problem: OrderingProblem, budget: SearchB
     let isSafe = true;
     if (isSnapshot) {
       const others: number[] = [];
-      forEachPendingReader(t, (u) => others.push(u) > 0);
+      forEachPendingReader(t, (u) => {
+        others.push(u);
+        return true;
+      });
       for (const u of others) schedule(beginPoint(problem, u));
       isSafe = others.length === 0;
       if (isScheduled[beginPoint(problem, t)] === 0) schedule(beginPoint(problem, t));
@@ -241,12 +270,12 @@ export function createOrderSearchState(problem: OrderingProblem, budget: SearchB
         commitsLeft--;
         if (writes) {
           ready.remove(rankOf[t]!);
-          deadEnds.toggle(isSnapshot ? rankOf[t]! * 2 + 1 : rankOf[t]!);
+          deadEnds.toggle(commitBitOf(t));
         }
         for (let w = writeFirst[t]!; w < writeFirst[t + 1]!; w++) {
           const key = log.key[writeOp[w]!]!;
-          replaced.push(current[key]!);
-          current[key] = log.version[writeOp[w]!]!;
+          replaced.push(currentSlot[key]!);
+          currentSlot[key] = log.version[writeOp[w]!]!;
           if (isSnapshot) activeWriters[key]!--;
         }
       }
@@ -271,12 +300,12 @@ export function createOrderSearchState(problem: OrderingProblem, budget: SearchB
       commitsLeft++;
       for (let w = writeFirst[t + 1]! - 1; w >= writeFirst[t]!; w--) {
         const key = log.key[writeOp[w]!]!;
-        current[key] = replaced.pop()!;
+        currentSlot[key] = replaced.pop()!;
         if (isSnapshot) activeWriters[key]!++;
       }
       if (writes) {
         ready.add(rankOf[t]!);
-        deadEnds.toggle(isSnapshot ? rankOf[t]! * 2 + 1 : rankOf[t]!);
+        deadEnds.toggle(commitBitOf(t));
       }
     }
     if (node === beginPoint(problem, t)) {
@@ -320,7 +349,7 @@ export function createOrderSearchState(problem: OrderingProblem, budget: SearchB
     yield* overlaps(late);
     for (let w = writeFirst[late]!; w < writeFirst[late + 1]!; w++) {
       const key = log.key[writeOp[w]!]!;
-      const s = current[key]!;
+      const s = currentSlot[key]!;
       if (s >= log.versions || otherPendingReaders(late, w) === 0) continue;
       for (let i = readersFirst[s]!; i < readersFirst[s + 1]!; i++) {
         const u = readers[i]!;

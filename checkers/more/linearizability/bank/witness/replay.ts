@@ -1,6 +1,12 @@
 import { debitsOf, isUncovered } from '../../../../analysis/open-bank/legs.js';
 import type { BankTask, TransferOp } from '../model.js';
 
+/**
+ * Looks for a serial order of a bank's operations by executing them on the balances. A task is one transfer or read with
+ * the result that its client saw, and is identified by its index in `tasks`. A transfer is covered if each account that it
+ * debits has enough money.
+ */
+
 /** A group of accounts whose initial balances are all known. */
 export interface ExactGroup {
   initial: ReadonlyMap<string, number>;
@@ -8,7 +14,7 @@ export interface ExactGroup {
   tasks: readonly BankTask[];
 }
 
-/** Whether each transfer of unknown outcome is applied, by task. One that is absent is applied if it is covered. */
+/** Whether each transfer of unknown outcome is applied, by task. One without an entry is applied if it is covered. */
 export type ChosenOutcomes = ReadonlyMap<number, boolean>;
 
 /**
@@ -23,6 +29,7 @@ export function createBankReplay({ initial, allowsOverdraft, tasks }: ExactGroup
   const waitingOn = new Map<string, number[]>();
   /** The earlier values of the balances, for `mark`. */
   const undoLog: [account: string, balance: number][] = [];
+  /** The work done so far, for the caller's budget. */
   const counter = { steps: 0 };
 
   function add(account: string, change: number): void {
@@ -46,9 +53,11 @@ export function createBankReplay({ initial, allowsOverdraft, tasks }: ExactGroup
       const short = allowsOverdraft ? undefined : findShortAccount(op);
       const isCovered = short === undefined;
       const isApplied = op.result === 'unknown' ? (outcomes.get(task) ?? isCovered) : op.result === 'applied';
-      const isAborted = !isApplied && op.result === 'unknown' && op.mayFail === true;
-      // A refusal waits only on its first debit. If another one would do, a search finds that.
-      if (isApplied !== isCovered && !isAborted) return short ?? (debitsOf(op)[0] ?? op.legs[0]).account;
+      // An applied transfer must be covered. Any other must not be, unless a conflict may have aborted it.
+      const mayHaveAborted = op.result === 'unknown' && op.mayFail === true;
+      if (isApplied && !isCovered) return short;
+      // A refusal waits for a balance to fall, but only on its first debit. If another one would do, a search finds that.
+      if (!isApplied && isCovered && !mayHaveAborted) return (debitsOf(op)[0] ?? op.legs[0]).account;
       if (isApplied) {
         applied.add(task);
         for (const { account, change } of op.legs) {
@@ -65,13 +74,16 @@ export function createBankReplay({ initial, allowsOverdraft, tasks }: ExactGroup
     const blocker = place(task, changed);
     if (blocker === undefined) return void waiting.delete(task);
     waiting.add(task);
-    if (!waitingOn.get(blocker)?.push(task)) waitingOn.set(blocker, [task]);
+    const queue = waitingOn.get(blocker);
+    if (queue === undefined) waitingOn.set(blocker, [task]);
+    else queue.push(task);
   }
 
   /** Places the task now or when it becomes possible. */
   function offer(task: number): void {
     const changed: string[] = [];
     placeOrWait(task, changed);
+    // `changed` grows during this loop, because a woken transfer changes further accounts.
     for (const account of changed) {
       const woken = waitingOn.get(account) ?? [];
       waitingOn.delete(account);
