@@ -1,6 +1,6 @@
 /**
  * Histories and generated scenarios record the revision of the release that wrote them. It selects no behavior: every run is
- * one of this release. The number is read only here and in engine/scenario/migrate.ts, which translate a stored file into
+ * one of this release. The number is read only here and in src/scenario/migrate.ts, which translate a stored file into
  * today's terms when it is opened.
  */
 

@@ -19,7 +19,7 @@ import { expectGolden } from '../../support/golden.js';
  * do not prove it right, so review their diff after `UPDATE_GOLDEN=1 npx jest contracts/checkers/variants`.
  */
 const CHANGES_PER_HISTORY = 24;
-/** Random logs cover most of this checker, in random-logs.test.ts. */
+/** Random logs cover most of this checker, in random-logs.slow.test.ts. */
 const CHANGES_PER_TRANSACTION_LOG = 6;
 
 function readNamedHistories(checker: string) {

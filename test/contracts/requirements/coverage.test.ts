@@ -1,4 +1,4 @@
-/** Holds a specification, its scenarios and its planted bugs together. Each bank's `requirements.test.ts` runs the bugs. */
+/** Holds a specification, its scenarios and its planted bugs together. Each bank's `requirements.slow.test.ts` runs the bugs. */
 
 import { CHECKERS } from '../../../checkers/registry.js';
 import { BANK_SYSTEMS } from '../../../src/banks/registry.js';

@@ -1,7 +1,7 @@
 import { combineChanges } from '../../support/verdicts/irrelevant-changes.js';
 import { findChangedVerdict, runAndCheck } from '../../support/verdicts/stable-verdicts.js';
 
-// A sample for `npm test`. The files changed-*.test.ts have more, and also start searches.
+// A sample for `npm test`. The files changed-*.slow.test.ts have more, and also start searches.
 test.each(['a correct register', 'branches that diverge'])(
   'irrelevant changes keep the verdict of %s',
   async (name) => {

@@ -15,7 +15,7 @@ import { probeLanguages } from '../../support/examples/languages.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { MISSING_NATS_SERVER, startJetStream } from '../../support/nats/jetstream.js';
 
-/** pages.test.ts runs the page's `sh` block. These tests cover its other examples. */
+/** pages.slow.test.ts runs the page's `sh` block. These tests cover its other examples. */
 const page = readRepositoryFile('docs/distributed.md');
 const blockOf = (info: string) => parseCodeBlocks(page).find((block) => block.info === info)!.text;
 

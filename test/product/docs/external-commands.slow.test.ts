@@ -12,7 +12,7 @@ import { probeLanguages } from '../../support/examples/languages.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
 
-/** Runs the `sh external` blocks of each page in real processes, as pages.test.ts runs its `sh` blocks in this one. */
+/** Runs the `sh external` blocks of each page in real processes, as pages.slow.test.ts runs its `sh` blocks in this one. */
 
 const home = mkdtempSync(join(tmpdir(), 'pages-'));
 afterAll(() => rmSync(home, { recursive: true, force: true }));

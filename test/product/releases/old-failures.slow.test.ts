@@ -1,6 +1,6 @@
 /**
  * Failures that earlier releases stored must still show their bugs, although their schedules may differ today. The release ef9ae04f,
- * of revision 8, wrote the files in its folder. Never regenerate or edit them. kept-races.test.ts and many-runs.test.ts have older ones.
+ * of revision 8, wrote the files in its folder. Never regenerate or edit them. kept-races.slow.test.ts and many-runs.slow.test.ts have older ones.
  */
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -9,7 +9,7 @@ export const GUIDES = ['README.md', ...markdownIn('docs').filter((page) => !page
 /** This page installs a project, so it has a test of its own. */
 export const TUTORIAL = 'docs/tutorial.md';
 
-/** The `sh external` blocks of these pages need a set-up of their own. external-commands.test.ts runs those of the others. */
+/** The `sh external` blocks of these pages need a set-up of their own. external-commands.slow.test.ts runs those of the others. */
 export const PAGES_WITH_OWN_TESTS = {
   'README.md': 'test/features/services/service.slow.test.ts',
   'docs/distributed.md': 'test/features/workers/distributed-page.slow.test.ts',

@@ -159,7 +159,7 @@ export function testSystem(system: System<any>, mutantsByScenario: MutantsByScen
       const detecting = files.filter((file) => file.startsWith('reference-') && detects(open(file), name));
       const suggestion = detecting.length === 0 ? 'none, so write one' : detecting.join(', ');
       throw new Error(
-        `test/contracts/${system.name}/system.test.ts must list ${name} under a scenario that detects it within ${MAX_SEEDS} seeds. Scenarios that do: ${suggestion}`,
+        `test/contracts/${system.name}/system.slow.test.ts must list ${name} under a scenario that detects it within ${MAX_SEEDS} seeds. Scenarios that do: ${suggestion}`,
       );
     });
 

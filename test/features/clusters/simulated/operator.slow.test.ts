@@ -214,7 +214,7 @@ testNatively('a search refuses an action that is not a function', async () => {
   expect(output).toContain('action "compact" is not a function. Correct that, or add --without-faults action');
 });
 
-// A search for each of the other bugs would take minutes. generate/operations.test.ts shows that their incidents are generated.
+// A search for each of the other bugs would take minutes. generate/operations.slow.test.ts shows that their incidents are generated.
 testNatively('a search finds the bug old-format', async () => {
   const flags = ['--sim', '--first-seed', '1', '--seeds', '60', '--no-shrink', '--out', folder];
   expect(await touchstone('explore', system, '--config', 'bug: old-format', ...flags)).toMatch(/^FAIL/);

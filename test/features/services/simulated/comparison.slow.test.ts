@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { runCli } from '../../../support/cli/run-cli.js';
 import { BIKES, PASSED_WITH_RESTORES, useServices, WALLET } from '../../../support/examples/compared-services.js';
 
-// core/comparison.test.ts has the basic cases.
+// ../comparison.slow.test.ts has the basic cases.
 
 const { out, testWith, conform, testCases } = useServices('simulated');
 

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { useServices } from '../../../support/examples/compared-services.js';
 import { copyTemplate } from '../../../support/examples/copy-example.js';
 
-// core/service.test.ts runs the template's example without a bug, and with its third one.
+// ../service.slow.test.ts runs the template's example without a bug, and with its third one.
 
 const { out, testWith, touchstone, conform } = useServices('simulated');
 const pathInShop = (bug: string, path: string) => join(copyTemplate(out, 'http-service', bug), path);

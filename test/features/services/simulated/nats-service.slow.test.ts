@@ -12,7 +12,7 @@ const parent = mkdtempSync(join(tmpdir(), 'nats-service-'));
 afterAll(discardPooledProcesses);
 afterAll(() => rmSync(parent, { recursive: true, force: true }));
 
-// core/service.test.ts runs the example without a bug, and with the one of causal order.
+// ../service.slow.test.ts runs the example without a bug, and with the one of causal order.
 const CASES: [bug: string, flags: string[], verdict: RegExp][] = [
   ['CACHE_BALANCES', ['--sim'], /^FAIL +read-your-writes\//],
   ['READ_ONE_BY_ONE', ['--sim'], /^FAIL +snapshot-consistency\//],
