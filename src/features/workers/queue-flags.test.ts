@@ -34,3 +34,8 @@ test.each([
   expect([code, err]).toEqual([2, expect.stringContaining(message)]);
   expect(err).not.toContain('hunter2');
 });
+
+test('conform refuses --workers with --dry-run', async () => {
+  const { code, err } = await runCli(['conform', 'mutex-ledger', '--dry-run', '--workers']);
+  expect([code, err]).toEqual([2, expect.stringMatching(/--workers cannot be combined with .*--dry-run/)]);
+});
