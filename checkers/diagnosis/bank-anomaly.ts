@@ -15,6 +15,20 @@ import { clientRepliesOf, isDefiniteErrorReply } from '../analysis/replies.js';
 import { type Diagnosis, type Explanation, nameLikelyCause, step } from '../core/findings.js';
 import type { ViolationStep } from '../core/verdict.js';
 
+/**
+ * Guesses why a read of an open bank returned wrong balances. The guess only explains a violation, and never decides one.
+ *
+ * A correct read returns the balances after all transfers that were acknowledged before it, plus any subset of the concurrent
+ * ones. Each hypothesis here changes that sum: a lost transfer adds its reverse, and a repeated one adds itself again. The
+ * hypothesis fits if `findMovements` then finds a subset that gives the balances of the read. The first one that fits is reported:
+ *
+ *     findLostInFault       a crash or a fault lost the last transfers before it
+ *     findSmallestMistake   the read is stale, or a few transfers were applied wrongly
+ *     findRepeatsApplied    each retry of a transfer was applied again
+ *
+ * `invoke` and `end` are the indices of a call's events, so comparing them compares times.
+ */
+
 /** A mistake that would explain a read. */
 interface Mistake {
   /** How it changes the balances, compared with a correct bank. */
@@ -29,6 +43,7 @@ interface Anomaly {
   history: History;
   read: ReadCall;
   base: ReadCall | undefined;
+  /** The search budget that all hypotheses share. */
   allowance: StepAllowance;
 }
 
@@ -90,6 +105,7 @@ function inHistoryOrder(steps: readonly ViolationStep[]): ViolationStep[] {
   return [...distinct.values()].sort((a, b) => a.events.at(-1)! - b.events.at(-1)!);
 }
 
+/** States only what the call returned, and what the transfers acknowledged before it add up to. */
 function explainWithoutCause(history: History, call: BankCall): Explanation {
   const sums = accountSumsOf(history);
   const expectedFor = (account: string) => acknowledgedBalance(sums, account, call.invoke);
@@ -114,27 +130,36 @@ function explainWithoutCause(history: History, call: BankCall): Explanation {
 /** How many acknowledged transfers a crash may have lost, or a stale read may lack. */
 const MAX_MISSING = 200;
 
-/** Tests whether the read lacks exactly the last transfers that were invoked before an event, and returns them. */
+/**
+ * Tests whether the read lacks exactly the last transfers that were invoked before an event, and returns them. It tries each
+ * transfer as the oldest missing one, from the newest to the oldest, so that as few as possible are missing.
+ */
 function findMissingBefore({ history, read, allowance }: Anomaly, event: number): TransferCall[] | undefined {
   const { transfers } = openBankOf(history);
   const sums = accountSumsOf(history);
-  const concurrent = transfers.filter(({ invoke, end }) => invoke < read.end && end > read.invoke);
+  const concurrent = transfers.filter((one) => overlaps(one, read));
   const suspects = transfers.filter(({ invoke, end }) => invoke < event && end < read.invoke).slice(-MAX_MISSING);
   for (const oldest of suspects.toReversed()) {
-    const lost = suspects.filter(({ invoke }) => invoke > oldest.end);
-    // Transfers that overlap the oldest lost one may have been ordered on either side of it.
-    const borderline = suspects.filter((one) => one !== oldest && one.invoke < oldest.end && one.end > oldest.invoke);
-    const reversals = borderline.map((one) => ({ ...reverse(one), reverses: one }));
-    const certain = [oldest, ...lost.filter(({ end }) => end < event)];
-    const spanning = lost.filter(({ end }) => end > event).map((one) => ({ ...reverse(one), reverses: one }));
+    const later = suspects.filter(({ invoke }) => invoke > oldest.end);
+    const surelyMissing = [oldest, ...later.filter(({ end }) => end < event)];
+    // A transfer that overlaps the oldest one may have come before it. One that spans the event may have come after that.
+    const maybeMissing = [
+      ...suspects.filter((one) => one !== oldest && overlaps(one, oldest)),
+      ...later.filter(({ end }) => end > event),
+    ];
+    const reversals = maybeMissing.map((one) => ({ ...reverse(one), reverses: one }));
     const balanceOf = (account: string) =>
-      acknowledgedBalance(sums, account, read.invoke) - sum(certain.map((one) => changeBy(one, account)));
-    const chosen = findMovements(limitsOf(read), balanceOf, [...concurrent, ...reversals, ...spanning], allowance);
-    if (typeof chosen === 'string') continue;
-    const reversed = chosen.flatMap((one) => ('reverses' in one ? [one.reverses] : []));
-    return [...certain, ...reversed].sort((a, b) => a.end - b.end);
+      acknowledgedBalance(sums, account, read.invoke) - sum(surelyMissing.map((one) => changeBy(one, account)));
+    const chosen = findMovements(limitsOf(read), balanceOf, [...concurrent, ...reversals], allowance);
+    if (!Array.isArray(chosen)) continue;
+    const alsoMissing = chosen.flatMap((one) => ('reverses' in one ? [one.reverses] : []));
+    return [...surelyMissing, ...alsoMissing].sort((a, b) => a.end - b.end);
   }
   return undefined;
+}
+
+function overlaps(a: BankCall, b: BankCall): boolean {
+  return a.invoke < b.end && a.end > b.invoke;
 }
 
 function reverse({ legs }: Movement): Movement {
@@ -178,13 +203,14 @@ function formatFault(history: History, row: number): string {
   return typeof options?.name === 'string' ? `"${name}: ${options.name}"` : `"${name}"`;
 }
 
-/** Transfers that are missing only for a while were not lost. */
+/** Whether no later final read is correct. Transfers that are missing only for a while were not lost. */
 function isNeverSeenAgain({ history, read }: Anomaly): boolean {
   const search = createPrefixSearch(history);
   const isCorrect = (call: BankCall) => search.find(call, search.acknowledgedBefore(call.invoke)).is === 'found';
   return !openBankOf(history).finalReads.some((last) => last.invoke > read.end && isCorrect(last));
 }
 
+/** Tests whether the read lacks the last transfers that were acknowledged before it. */
 function findStaleness(anomaly: Anomaly): Mistake[] | undefined {
   const missing = findMissingBefore(anomaly, anomaly.read.invoke);
   if (missing === undefined) return undefined;
@@ -211,8 +237,8 @@ function findRepeatsApplied({ history, read, allowance }: Anomaly): Mistake[] | 
   const balanceOf = (account: string) =>
     acknowledgedBalance(accountSumsOf(history), account, read.invoke) +
     sum(effects.map((one) => changeBy(one, account)));
-  const concurrent = transfers.filter(({ invoke, end }) => invoke < read.end && end > read.invoke);
-  if (typeof findMovements(limitsOf(read), balanceOf, concurrent, allowance) === 'string') return undefined;
+  const concurrent = transfers.filter((one) => overlaps(one, read));
+  if (!Array.isArray(findMovements(limitsOf(read), balanceOf, concurrent, allowance))) return undefined;
   const [first] = repeated;
   const others =
     repeated.length > 1 ? `, and so on for ${pluralize(repeated.length - 1, `other ${openBankOf(history).noun}`)}` : '';
@@ -228,14 +254,17 @@ function findRepeatsApplied({ history, read, allowance }: Anomaly): Mistake[] | 
 
 const MAX_SUSPECTS = 20;
 const MAX_MISTAKES = 3;
-/** More than the price of all correct transfers together, so that the price counts the mistakes. */
+/**
+ * `findMovements` limits the total price of the movements that it chooses. A concurrent transfer costs 1, and a mistake more than
+ * all of those together. A limit on the price is therefore a limit on the number of mistakes.
+ */
 const MISTAKE_PRICE = 1e6;
 
 /** Looks for the fewest mistakes in single transfers since the last good read. */
 function findWrongTransfers(anomaly: Anomaly): Mistake[] | undefined {
   const { history, read, base, allowance } = anomaly;
   const { calls, transfers, hasOpenTotal } = openBankOf(history);
-  const concurrent = transfers.filter(({ invoke, end }) => invoke < read.end && end > read.invoke);
+  const concurrent = transfers.filter((one) => overlaps(one, read));
   const suspects = calls
     .filter((call): call is TransferCall => call.is !== 'read' && call.is !== 'in-doubt')
     .filter(({ invoke, end }) => invoke < read.end && end > (base?.invoke ?? -1))
@@ -244,17 +273,17 @@ function findWrongTransfers(anomaly: Anomaly): Mistake[] | undefined {
   const balanceOf = (account: string) => acknowledgedBalance(accountSumsOf(history), account, read.invoke);
   // Where deposits change the total, it does not show whether a whole transfer is wrong or only a leg.
   const isTotalRight = !hasOpenTotal && surplusOf(history, read) === 0;
-  const candidates = [
-    ...(isTotalRight || hasOpenTotal ? suspects.flatMap((transfer) => wholeTransferMistakes(anomaly, transfer)) : []),
-    ...(isTotalRight ? [] : [true, false]).flatMap((isOverwritten) =>
-      suspects.flatMap((one) => legMistakes(one, transfers, isOverwritten)),
-    ),
-  ];
+  const wholeMistakes =
+    isTotalRight || hasOpenTotal ? suspects.flatMap((transfer) => wholeTransferMistakes(anomaly, transfer)) : [];
+  const listLegMistakes = (isOverwritten: boolean) =>
+    suspects.flatMap((one) => legMistakes(one, transfers, isOverwritten));
+  const missingLegs = isTotalRight ? [] : [...listLegMistakes(true), ...listLegMistakes(false)];
+  const candidates = [...wholeMistakes, ...missingLegs];
   const options = candidates.map((mistake) => ({ ...mistake.effects[0], price: MISTAKE_PRICE, mistake }));
   for (let count = 1; count <= (isTotalRight ? 1 : MAX_MISTAKES); count++) {
     const maxPrice = (count + 1) * MISTAKE_PRICE - 1;
     const chosen = findMovements(limitsOf(read), balanceOf, [...concurrent, ...options], allowance, maxPrice);
-    if (typeof chosen !== 'string') return chosen.flatMap((one) => ('mistake' in one ? [one.mistake] : []));
+    if (Array.isArray(chosen)) return chosen.flatMap((one) => ('mistake' in one ? [one.mistake] : []));
   }
   return undefined;
 }
@@ -267,6 +296,7 @@ const definiteErrorsOf = oncePerHistory((history) => {
   return errors;
 });
 
+/** The ways to get a whole transfer wrong: to apply it despite its failure, to lose it, or to apply it twice. */
 function wholeTransferMistakes({ history, read }: Anomaly, transfer: TransferCall): Mistake[] {
   const mistake = (effect: Movement, what: string): Mistake => ({
     effects: [effect],
@@ -296,13 +326,10 @@ function wholeTransferMistakes({ history, read }: Anomaly, transfer: TransferCal
 /** The ways to miss one leg of a transfer: with a concurrent transfer that overwrites it, or without one. */
 function legMistakes(transfer: TransferCall, all: readonly TransferCall[], isOverwritten: boolean): Mistake[] {
   if (transfer.is !== 'applied' || transfer.requested.length < 2) return [];
-  const { requested, invoke, end } = transfer;
-  return requested.flatMap(({ account, change }) => {
+  return transfer.requested.flatMap(({ account, change }) => {
     const leg = change < 0 ? 'debit' : 'credit';
     const effect = reverse({ legs: [{ account, change }] });
-    const rival = all.findLast(
-      (one) => one !== transfer && one.invoke < end && one.end > invoke && changeBy(one, account) !== 0,
-    );
+    const rival = all.findLast((one) => one !== transfer && overlaps(one, transfer) && changeBy(one, account) !== 0);
     if ((rival !== undefined) !== isOverwritten) return [];
     const what = `the ${leg} of ${account} by ${formatTransferCall(transfer)}`;
     const description = rival

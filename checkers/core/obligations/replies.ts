@@ -33,20 +33,29 @@ import {
   systemSourceOf,
 } from './run-facts.js';
 
-/** Checks allow any outcome for an operation without a result, so many such operations can hide a bug among the successful ones. */
+/**
+ * Checkers allow any outcome for an operation without a result, and skip one that was declined. A node that stops replying, or
+ * declines everything, therefore violates no rule. This file looks for such gaps, so that they do not end in a pass.
+ *
+ * Each function returns nothing if all is well, and otherwise an open obligation. If that is required, the verdict is unknown.
+ * If not, it is only a note. `i` and `operation` index `clientOperationsOf`, and `row`, `invoke[i]` and `end[i]` are events.
+ */
+
 export function listReplyObligations(facts: RunFacts): Obligation[] {
   const { history, isSelection, exercise } = facts;
   if (isSelection || !isScenarioRun(history)) return [];
-  const isOwn = history.header.custom !== undefined;
+  const hasSystemFile = history.header.custom !== undefined;
   return [
     ...(exercise.operations.unanswered === 0 ? [] : requireReplies(facts)),
-    ...(isOwn || isOpenBank(history.header) ? requireLastingEffects(facts) : []),
-    ...(isOwn ? [...requireAcceptingNodes(facts), ...noteUnreadResults(history), ...noteUnusedSchemas(history)] : []),
+    ...(hasSystemFile || isOpenBank(history.header) ? requireLastingEffects(facts) : []),
+    ...(hasSystemFile
+      ? [...requireAcceptingNodes(facts), ...noteUnreadResults(history), ...noteUnusedSchemas(history)]
+      : []),
     ...requireIntactNodes(history),
   ];
 }
 
-/** The checks allow either outcome for such an operation, so they may have missed anything about it. */
+/** Each result must mean applied or refused. The checks allow either outcome for any other, so they may have missed a bug. */
 export function requireKnownResults(history: History): Obligation[] {
   const { spec } = history.header;
   return [...groupByKey(listUnknownResultWords(history), ({ operation }) => operation)].map(([name, all]) => {
@@ -70,7 +79,10 @@ export function requireKnownResults(history: History): Obligation[] {
 
 const MAX_QUOTED_WORDS = 3;
 
-/** For `protocol`, evidence is bad only if a name in the system file matches nothing. Other checks then lack that evidence. */
+/**
+ * Each name in the system file must match something that the nodes sent, or the checks lack that evidence. The checker
+ * `protocol` finds such names, and uses the reason `bad-evidence` for nothing else.
+ */
 export function requireMatchingNames({ history, checks }: RunFacts): Obligation[] {
   const unjudged = checks.find(({ checker }) => checker === 'protocol')?.coverage.unjudged ?? [];
   const obligation = obligate('check', 'the names in the system file match the nodes', systemSourceOf(history));
@@ -80,7 +92,10 @@ export function requireMatchingNames({ history, checks }: RunFacts): Obligation[
     .map(({ why }) => obligation.open(why, { group, isRootCause: true, cause: 'defect' }));
 }
 
-/** A bank's client turns to the next node after an error, so its operations succeed even if one node is broken. */
+/**
+ * A node must not end the run by answering only with exceptions, after all faults have ended. The results would not show
+ * that, because a bank's client turns to the next node after an error.
+ */
 function requireIntactNodes(history: History): Obligation[] {
   if (history.typeOf('error') < 0 || findUntoleratedFault(history) !== undefined) return [];
   const { lastEnd } = faultImpactOf(history);
@@ -97,30 +112,19 @@ function requireIntactNodes(history: History): Obligation[] {
   });
 }
 
-/** `progress` accuses no node whose client was impatient, or that ran under a nemesis. A working node must still reply at some time. */
+/**
+ * A working node must reply to each request at some time. `progress` can pass without that, because it accuses no node whose
+ * client gave up early, or that ran under a nemesis.
+ */
 function requireReplies({ history, checks, author }: RunFacts): Obligation[] {
   const progress = checks.find(({ checker }) => checker === 'progress');
   if (progress?.verdict !== 'pass' || progress.options.everyNode === false) return [];
   const { toleratesErrors, hasAdapterErrors } = traitsOf(history.header.spec);
   // Maelstrom lets its nodes ignore requests, but a member only borrows its workloads.
   if (toleratesErrors && !hasAdapterErrors) return [];
-  const { invoke, end, args, isHarness } = clientOperationsOf(history);
-  const isDisturbed = directFaultLookupOf(history);
-  const unanswered = listUnansweredRequests(history).filter(
-    ({ operation, served }) => !hasFaultOrLoss(history, invoke[served], end[operation]),
-  );
-  const skipped = unanswered.filter(({ isServedAgain }) => isServedAgain);
-  const last = invoke.findLastIndex((_, i) => !isHarness(i));
-  // An election may lose a few requests, but a later request must then show that the system works.
-  const hasStopped = !isDisturbed(-1, history.length - 1) && unanswered.some(({ operation }) => operation === last);
-  const recurring = findRecurringLosses(history, (i) => isExpected(history, i));
-  const ignored = listIgnoredByMembers(history).filter((i) => !isExpected(history, i));
-  const [lost] = [skipped.map(({ operation }) => operation), recurring, ignored].sort((a, b) => b.length - a.length);
-  const isNotable =
-    hasStopped ||
-    recurring.length + ignored.length > 0 ||
-    lost.length >= MIN_ATTEMPTS ||
-    lost.some((i) => !mayHaveElected(history, end[i]));
+  const { invoke, args } = clientOperationsOf(history);
+  const { lost, last, hasStopped, isNotable } = findUnexplainedLosses(history);
+  // Losses that an election may explain get a note, and only in a user's own scenario.
   if (!isNotable && (lost.length === 0 || author !== 'user')) return [];
   const [subject, example] = hasStopped ? ['the last request', last] : [pluralize(lost.length, 'request'), lost[0]];
   const problem = 'never got a reply from a node that served others, and no fault explains that';
@@ -134,29 +138,62 @@ function requireReplies({ history, checks, author }: RunFacts): Obligation[] {
   return [obligation.open(why, { group: `requests ${problem}`, cause: 'defect' })];
 }
 
-/** A simulated node is never held up by its machine. So only a fault, or what it reports, suggests an election before that event. */
+/** Looks for requests that got no reply although no fault explains that. `lost` is the longest of three lists of them. */
+function findUnexplainedLosses(history: History) {
+  const { invoke, end, isHarness } = clientOperationsOf(history);
+  const unanswered = listUnansweredRequests(history).filter(
+    ({ operation, lastServed }) => !hasFaultOrLoss(history, invoke[lastServed], end[operation]),
+  );
+  const skipped = unanswered.filter(({ isServedAgain }) => isServedAgain).map(({ operation }) => operation);
+  const recurring = findRecurringLosses(history, (i) => isExpected(history, i));
+  const ignored = listIgnoredByMembers(history).filter((i) => !isExpected(history, i));
+  const [lost] = [skipped, recurring, ignored].sort((a, b) => b.length - a.length);
+  // An election may lose a few requests, but a later request must then show that the system works.
+  const last = invoke.findLastIndex((_, i) => !isHarness(i));
+  const hadFault = directFaultLookupOf(history)(-1, history.length - 1);
+  const hasStopped = !hadFault && unanswered.some(({ operation }) => operation === last);
+  /** Whether an election cannot explain the losses either. */
+  const isNotable =
+    hasStopped ||
+    recurring.length + ignored.length > 0 ||
+    lost.length >= MIN_ATTEMPTS ||
+    lost.some((i) => !mayHaveElected(history, end[i]));
+  return { lost, last, hasStopped, isNotable };
+}
+
+/**
+ * Whether the nodes may have held an election before an event. In real time, a stall of the machine can always cause one. In a
+ * simulation, only a fault, a lost message or a known leader suggests one.
+ */
 function mayHaveElected(history: History, row: number): boolean {
   const { host, spec } = history.header;
   if (host !== 'sim' || traitsOf(spec).hasAdapterErrors) return true;
   return faultLookupOf(history)(-1, row) || hasFaultOrLoss(history, -1, row) || isLeaderKnown(history);
 }
 
-/** Returns each operation without a reply whose node had `served` an earlier one of its kind. */
+/**
+ * Returns each operation without a reply whose node had served an earlier one of its kind. `lastServed` is the latest of those,
+ * and `isServedAgain` says whether the node also served a later one.
+ */
 function listUnansweredRequests(history: History) {
   const { ending, isHarness } = clientOperationsOf(history);
   const replied = new Set(clientRepliesOf(history).map(({ operation }) => operation));
   return requestsByKindOf(history).flatMap(({ sent }) => {
-    let served = -1;
-    const lastServed = sent.findLast((i) => ending[i] === ENDED_OK) ?? -1;
+    let lastServed = -1;
+    const finalSuccess = sent.findLast((i) => ending[i] === ENDED_OK) ?? -1;
     return sent.flatMap((i) => {
-      if (ending[i] === ENDED_OK) served = i;
-      if (served < 0 || replied.has(i) || ending[i] !== ENDED_INFO || isHarness(i) || isExpected(history, i)) return [];
-      return { operation: i, served, isServedAgain: i < lastServed };
+      if (ending[i] === ENDED_OK) lastServed = i;
+      const isUnanswered = ending[i] === ENDED_INFO && !replied.has(i);
+      if (lastServed < 0 || !isUnanswered || isHarness(i) || isExpected(history, i)) return [];
+      return { operation: i, lastServed, isServedAgain: i < finalSuccess };
     });
   });
 }
 
-/** Built-in checks skip what a node declines. The data may explain that, as in a full queue, but not for a read. */
+/**
+ * An operation that once took effect must not be declined for the rest of the run, because the built-in checks skip what is
+ * declined. For an update this is only a note, since the data may explain it, as in a full queue.
+ */
 function requireLastingEffects({ history, checks }: RunFacts): Obligation[] {
   const { invoke, ending, args, result } = clientOperationsOf(history);
   const known = new Set(
@@ -183,7 +220,10 @@ function requireLastingEffects({ history, checks }: RunFacts): Obligation[] {
   });
 }
 
-/** A node may be sold out, or have become a follower. Neither explains that it declines its reads while no other node serves. */
+/**
+ * Reports a node that declined all of its last requests. That is only a note, because it may be sold out, or have become a
+ * follower. But neither explains that it declines a read that it once served, while no node serves and no fault has fired.
+ */
 function requireAcceptingNodes(facts: RunFacts): Obligation[] {
   const { history } = facts;
   const { invoke, args } = clientOperationsOf(history);
@@ -211,7 +251,7 @@ function requireAcceptingNodes(facts: RunFacts): Obligation[] {
   });
 }
 
-/** A client has acted on neither a late nor a second result, so they violate nothing. */
+/** Notes results that came late, or after another reply. No client has acted on them, so they violate nothing. */
 function noteUnreadResults(history: History): Obligation[] {
   if (!traitsOf(history.header.spec).hasOwnOperations) return [];
   const unread = clientRepliesOf(history).filter(
@@ -224,7 +264,10 @@ function noteUnreadResults(history: History): Obligation[] {
   return [obligation.note(`${group}: ${unread.length}, from event ${unread[0].row} on`, { group })];
 }
 
-/** Operations that share a request type accept each other's replies, so one without a `reply` schema turns the others off. */
+/**
+ * Notes `reply` schemas that had no effect. Operations that share a request type accept each other's replies, so one without a
+ * schema turns the others off.
+ */
 function noteUnusedSchemas(history: History): Obligation[] {
   const listSchemas = (body: unknown): object[] => Object(body).anyOf?.flatMap(listSchemas) ?? [Object(body)];
   return Object.entries(history.header.spec.messages).flatMap(([type, { body }]) => {

@@ -28,18 +28,22 @@ const REQUIRED_ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
  *
  * An operation that the model does not have and that is not `readOnly`, or one that lacks a field, might explain any result.
  * Nothing is checked then.
+ *
+ * An operation that failed with an error is left out. But a `cas` may use an error to say that it found another value, and
+ * the system file may not map that error to `{ok: false}`. So the log gets a second, `stricter` reading, in which each such
+ * error is a failed comparison. If only that reading has a violation, the verdict is unknown, with advice to map the error.
  */
 export function readRecordedObjects(history: History, kind: ObjectKind): ObjectLog | { unsupported: string } {
   const { count, invoke, end, ending, args, result, isHarness } = clientOperationsOf(history);
   const known = RECORDED_OBJECT_OPERATIONS[kind];
   const tokens = createTokenTable();
   const draft = createObjectDraft(kind, tokens);
-  const mismatches: ObjectEntry[] = [];
+  const casErrors: ObjectEntry[] = [];
   for (let index = 0; index < count; index++) {
     if (ending[index] === ENDED_FAIL) {
-      if (kind !== 'register' || !isUnmappedMismatch(history, index)) continue;
+      if (kind !== 'register' || !mayBeFailedComparison(history, index)) continue;
       const [key, from, to] = ['key', 'from', 'to'].map((field) => tokenOfJson(tokens, args(index)[field]));
-      mismatches.push([key, OBJECT_OP['failed-cas'], from, to, invoke[index], end[index]]);
+      casErrors.push([key, OBJECT_OP['failed-cas'], from, to, invoke[index], end[index]]);
       continue;
     }
     const request = args(index);
@@ -58,17 +62,24 @@ export function readRecordedObjects(history: History, kind: ObjectKind): ObjectL
     const operation = known[name];
     const isOk = ending[index] === ENDED_OK;
     const isCas = operation === OBJECT_OP.cas;
-    if ((operation === OBJECT_OP.read && !isOk) || (reply.ok === false && !isCas)) continue;
+    const isUnansweredRead = operation === OBJECT_OP.read && !isOk;
+    const wasDeclined = reply.ok === false;
+    // Neither says anything about the object, except that a declined `cas` has seen another value.
+    if (isUnansweredRead || (wasDeclined && !isCas)) continue;
     const missing = REQUIRED_ARGUMENTS[name]?.find((field) => !(field in request));
     if (missing !== undefined) return reject(`has no argument "${missing}"`);
     const returnsValue = operation === OBJECT_OP.read || operation === OBJECT_OP.dequeue;
     if (returnsValue && isOk && !('value' in reply)) return reject(describeMissingValue(Object.keys(reply)));
-    const value = returnsValue ? reply.value : isCas ? request.from : name in REQUIRED_ARGUMENTS ? request.value : null;
+    // The value that the operation returned, compared with or wrote.
+    let value: unknown = null;
+    if (returnsValue) value = reply.value;
+    else if (isCas) value = request.from;
+    else if (name in REQUIRED_ARGUMENTS) value = request.value;
     if (kind === 'map' && typeof (value ?? '') !== 'string')
       return reject('has a value that is not a string; use the model "register" for other values');
     draft.add(
       tokenOfJson(tokens, request.key),
-      isCas && reply.ok === false ? OBJECT_OP['failed-cas'] : operation,
+      isCas && wasDeclined ? OBJECT_OP['failed-cas'] : operation,
       tokenOfJson(tokens, value),
       tokenOfJson(tokens, isCas ? request.to : null),
       invoke[index],
@@ -79,11 +90,14 @@ export function readRecordedObjects(history: History, kind: ObjectKind): ObjectL
   if (log.count === 0) return { unsupported: `the history has no operations on a ${kind}` };
   const why =
     'a "cas" returned error 20 or 22 although its value must have matched. To check that, give the operation "errors: {20: {ok: false}, 22: {ok: false}}". If it may fail for other reasons, return another code, such as 30';
-  return withErrorsAsResults(log, mismatches, why);
+  return withErrorsAsResults(log, casErrors, why);
 }
 
-/** Maelstrom's workloads let a `cas` fail for any reason, so this applies only to one that a system file defines. */
-function isUnmappedMismatch(history: History, operation: number): boolean {
+/**
+ * Whether a failed operation is a `cas` whose error may mean that it found another value. Maelstrom's workloads let a `cas`
+ * fail for any reason, so this applies only to one that a system file defines.
+ */
+function mayBeFailedComparison(history: History, operation: number): boolean {
   return (
     history.header.spec.definedAt?.['operations.cas'] !== undefined &&
     operationEffectsOf(history)[operation] === DECLINED &&

@@ -11,6 +11,19 @@ import {
   writeImage,
 } from './disk-image.js';
 
+/**
+ * A simulated file has two images: `cached`, which reads see, and `stored`, which survives a crash. A write changes `cached`
+ * at once and joins the queue `unsynced`. A sync applies the front of that queue to `stored`. A crash applies only the writes
+ * that its caller lets survive, and resets `cached` to `stored`. A *position* is a write's number in the queue, counted from
+ * the file's creation, so it stays valid when earlier writes leave.
+ *
+ * A failed sync takes writes from the queue without storing them. They are then *stranded*: reads see them, but a crash
+ * loses them, even after a later sync has succeeded.
+ *
+ * The queue of a file that is never synced would grow forever. So once it has used up its `memoryLeft`, its writes are
+ * merged into one for each page. The contents stay the same, but a crash has fewer intermediate states to choose from.
+ */
+
 /** A change to a file's contents that a crash may still undo. */
 export type UnsyncedWrite = {
   /** The length of the file before the change. */
@@ -72,8 +85,8 @@ export interface FileData {
 export interface FrozenContents extends DiskImage {
   /** The bytes outside its holes. */
   dataBytes: number;
-  /** What writing it has left of the memory for unmerged writes. */
-  allowance: number;
+  /** The `memoryLeft` of a file to which these contents were just written. A file that adopts them continues from it. */
+  memoryLeft: number;
   digest(): string;
 }
 
@@ -92,9 +105,9 @@ export function freezeContents({ length, extents }: FileData): FrozenContents {
     contents.mergeWrites();
     dataBytes += bytes.length;
   }
-  const { image, allowance } = contents.exposeState();
+  const { image, memoryLeft } = contents.exposeState();
   let digest: string | undefined;
-  return { ...image, allowance, dataBytes, digest: () => (digest ??= digestImage(image)) };
+  return { ...image, memoryLeft, dataBytes, digest: () => (digest ??= digestImage(image)) };
 }
 
 function digestImage(image: DiskImage): string {
@@ -103,23 +116,25 @@ function digestImage(image: DiskImage): string {
   return hash.digest('hex');
 }
 
-export function createDiskContents(): DiskContents & { exposeState(): { image: DiskImage; allowance: number } } {
+export function createDiskContents(): DiskContents & { exposeState(): { image: DiskImage; memoryLeft: number } } {
   const unsynced: UnsyncedWrite[] = [];
   const cached: DiskImage = { length: 0, pages: new Map() };
   const stored: DiskImage = { length: 0, pages: new Map() };
   /** What failed syncs have left only in the cache, by page. */
   const stranded = new Map<number, DataWrite[]>();
-  let savesStranded = false;
+  /** Whether storing a write also stores the stranded writes on its pages. See `markSyncFailed`. */
+  let storesWholePages = false;
   /** The position of the first unsynced write, and that at which the last sync began. */
   let firstPosition = 0;
   let syncPosition = -1;
   /** How much more memory the writes may take before they are merged. */
-  let allowance = MIN_MERGED_BYTES;
+  let memoryLeft = MIN_MERGED_BYTES;
   let origin: FrozenContents | undefined;
 
+  /** Makes a write durable. */
   function store(write: UnsyncedWrite): void {
     if (stranded.size > 0 && write.kind === 'truncate') cutStranded(write.length);
-    if (stranded.size > 0 && write.kind === 'write' && savesStranded)
+    if (stranded.size > 0 && write.kind === 'write' && storesWholePages)
       for (const { at } of splitWrite(write, DISK_PAGE_BYTES)) {
         for (const part of stranded.get(pageNumberOf(at)) ?? []) applyWrite(stored, cached, part);
         stranded.delete(pageNumberOf(at));
@@ -127,6 +142,7 @@ export function createDiskContents(): DiskContents & { exposeState(): { image: D
     applyWrite(stored, cached, write);
   }
 
+  /** Adds a write to `stranded`, and drops the earlier ones that it covers completely. */
   function strand(write: DataWrite): void {
     for (const part of splitWrite(write, DISK_PAGE_BYTES)) {
       const others = stranded.get(pageNumberOf(part.at)) ?? [];
@@ -143,11 +159,12 @@ export function createDiskContents(): DiskContents & { exposeState(): { image: D
       );
   }
 
+  /** Applies a write to the cache, and queues it for the disk. */
   function change(write: UnsyncedWrite): void {
     origin = undefined;
     applyWrite(cached, stored, write);
     unsynced.push(write);
-    allowance -= memoryOf(write);
+    memoryLeft -= memoryOf(write);
   }
 
   function takeBefore(position: number): UnsyncedWrite[] {
@@ -166,16 +183,18 @@ export function createDiskContents(): DiskContents & { exposeState(): { image: D
     truncate: (length) => change({ kind: 'truncate', length, was: cached.length }),
     replace: (bytes) => change({ kind: 'replace', bytes: new Uint8Array(bytes), was: cached.length }),
     mergeWrites() {
-      if (allowance >= 0) return;
-      allowance = MIN_MERGED_BYTES;
+      if (memoryLeft >= 0) return;
+      memoryLeft = MIN_MERGED_BYTES;
+      // The writes that a sync in progress covers must keep their positions.
       const writes = unsynced.splice(Math.max(0, syncPosition - firstPosition));
       for (const write of writes.length > 1 ? mergeIntoPages(writes, cached) : writes) {
         unsynced.push(write);
-        allowance += memoryOf(write);
+        // The queue may grow by its own size again before the next merge.
+        memoryLeft += memoryOf(write);
       }
     },
     beginSync() {
-      allowance = MIN_MERGED_BYTES;
+      memoryLeft = MIN_MERGED_BYTES;
       syncPosition = firstPosition + unsynced.length;
       return syncPosition;
     },
@@ -186,9 +205,12 @@ export function createDiskContents(): DiskContents & { exposeState(): { image: D
       return writes;
     },
     markSyncFailed(position, writesWholePages = false) {
-      savesStranded = writesWholePages;
+      storesWholePages = writesWholePages;
       const writes = takeBefore(position);
-      for (const write of writes) (write.kind === 'write' ? strand : store)(write as DataWrite);
+      for (const write of writes) {
+        if (write.kind === 'write') strand(write);
+        else store(write);
+      }
       return writes;
     },
     takeStrandedPages(start, end) {
@@ -207,11 +229,11 @@ export function createDiskContents(): DiskContents & { exposeState(): { image: D
     adopt(source) {
       const { length, pages } = source;
       for (const image of [cached, stored]) Object.assign(image, { length, pages: new Map(pages), base: pages });
-      allowance = source.allowance;
+      memoryLeft = source.memoryLeft;
       origin = source;
     },
     origin: () => origin,
-    exposeState: () => ({ image: cached, allowance }),
+    exposeState: () => ({ image: cached, memoryLeft }),
     flip(bit) {
       origin = undefined;
       flipImageBit(cached, stored, bit);
@@ -273,14 +295,16 @@ function mergeIntoPages(writes: readonly UnsyncedWrite[], image: DiskImage): Uns
     length = Math.max(length, at + bytes.length);
   }
   merged.push({ kind: 'truncate', length: image.length, was: length });
-  // A checker takes the calls for durable if a crash may have kept any of them.
+  // The first write stands for all calls, because a checker takes them for durable if a crash may have kept any of them.
   return merged.map((write, index) => ({ ...write, calls: index === 0 ? calls : 0 }));
 }
 
+/** Applies a write to one image of a file. `twin` is the other image, whose shared pages must be copied before they change. */
 function applyWrite(image: DiskImage, twin: DiskImage, write: UnsyncedWrite): void {
   if (write.kind === 'truncate') {
     // After a failed sync the stored copy may be the shorter one, and shortening the file must not extend it.
-    resizeImage(image, twin, write.length > write.was ? write.length : Math.min(image.length, write.length));
+    const isExtension = write.length > write.was;
+    resizeImage(image, twin, isExtension ? write.length : Math.min(image.length, write.length));
   } else if (write.kind === 'replace') {
     resizeImage(image, twin, write.bytes.length);
     writeImage(image, twin, 0, write.bytes);
