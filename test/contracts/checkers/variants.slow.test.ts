@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { runChecker } from '../../../checkers/core/run-checker.js';
 import { CHECKERS } from '../../../checkers/registry.js';
 import type { History } from '../../../src/history/history.js';
@@ -44,7 +44,9 @@ function parseIfValid(lines: readonly object[]): History | undefined {
 }
 
 describe.each(Object.keys(PROPERTY_FOLDERS))('%s', (property) => {
-  const checkers = PROPERTY_FOLDERS[property].filter((folder) => Object.hasOwn(CHECKERS, folder));
+  const checkers = PROPERTY_FOLDERS[property]
+    .map((folder) => basename(folder))
+    .filter((name) => Object.hasOwn(CHECKERS, name));
   const changes = property === 'serializability' ? CHANGES_PER_TRANSACTION_LOG : CHANGES_PER_HISTORY;
 
   test.each([...CHANGE_KINDS])('histories with changed %s match their catalog', (kind) => {
