@@ -1,4 +1,5 @@
 import { SYSTEMS } from '../banks/registry.js';
+import type { System } from '../banks/system/system.js';
 import type { NodeProgram } from '../hosts/node-api/program.js';
 import { serve } from '../hosts/process/serve/serve.js';
 
@@ -10,10 +11,7 @@ async function main(): Promise<void> {
 }
 
 async function findProgram(systemName: string, variant: string): Promise<NodeProgram<never>> {
-  // The loader of system files is imported only if it is needed, because it slows down the start of a node.
-  const system = Object.hasOwn(SYSTEMS, systemName)
-    ? SYSTEMS[systemName]
-    : (await import('./open-system.js')).findSystem(systemName);
+  const system = Object.hasOwn(SYSTEMS, systemName) ? SYSTEMS[systemName] : await findOtherSystem(systemName);
   if (system === undefined) throw new Error(`unknown system "${systemName}"`);
   if (variant === 'reference') {
     if (system.program === undefined) throw new Error(`${systemName} has no reference implementation`);
@@ -24,6 +22,12 @@ async function findProgram(systemName: string, variant: string): Promise<NodePro
   const program = kind === 'peer' ? system.peers?.[name] : system.mutants[name]?.program;
   if (program === undefined) throw new Error(`${systemName} has no ${kind} "${name}"`);
   return program;
+}
+
+/** Only the node of a bank does without the features and the loader of system files, which slow down its start. */
+async function findOtherSystem(nameOrPath: string): Promise<System | undefined> {
+  await import('../features/index.js');
+  return (await import('./open-system.js')).findSystem(nameOrPath);
 }
 
 main().catch((error: Error) => {

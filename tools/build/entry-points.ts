@@ -13,8 +13,11 @@ export const NODE_ENTRY = 'src/api/node.ts';
 
 export const COMMAND_ENTRY = 'src/cli/main.ts';
 
-/** The bundle loads this file before the library, the command or one of `WORKER_ENTRIES`. */
+/** The bundle loads this file before the library, the command or one of `WORKER_ENTRIES`, except `CHILD_ENTRY`. */
 export const FEATURE_LIST = 'src/features/index.ts';
+
+/** The process of a built-in node. It loads the features only if it needs them. */
+export const CHILD_ENTRY = 'src/run/child.ts';
 
 /** The processes and threads that need much of the product. */
 export const WORKER_ENTRIES = [
@@ -23,7 +26,7 @@ export const WORKER_ENTRIES = [
   'src/features/search/shrink/confirm-worker.ts',
   'src/features/search/variants/worker.ts',
   'src/features/search/explore/worker.ts',
-  'src/run/child.ts',
+  CHILD_ENTRY,
   'src/features/courses/live/check-worker.ts',
 ].filter(isPresent);
 

@@ -4,6 +4,7 @@ import { type BuildOptions, build, type Plugin } from 'esbuild';
 import { compiledEntry, PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { runEsbuild } from './bundle.js';
 import {
+  CHILD_ENTRY,
   COMMAND_ENTRY,
   FEATURE_LIST,
   LIBRARY_ENTRIES,
@@ -21,9 +22,10 @@ const require = createRequire(import.meta.url);
  * stack traces name our functions.
  */
 export async function bundleProduct(): Promise<BuiltFile[]> {
-  const loaders = [COMMAND_ENTRY, ...WORKER_ENTRIES, ...LIBRARY_ENTRIES].map(
-    (entry) => `'${entry}': () => (require('./${FEATURE_LIST}'), require('./${entry}'))`,
-  );
+  const loaders = [COMMAND_ENTRY, ...WORKER_ENTRIES, ...LIBRARY_ENTRIES].map((entry) => {
+    const features = entry === CHILD_ENTRY ? '' : `require('./${FEATURE_LIST}');`;
+    return `'${entry}'() { ${features} return require('./${entry}'); }`;
+  });
   const files = await Promise.all([
     runEsbuild({
       ...COMMONJS_BUNDLE,

@@ -23,6 +23,9 @@ export function featureOf(path: string): string | undefined {
   return path.startsWith('links/') ? 'simulators' : /^(?:src|test)\/features\/([^/]+)\//.exec(path)?.[1];
 }
 
+/** The bundle loads the features for the other entry points. */
+const IMPORT_ALL_FEATURES = ['src/api/exports.ts', 'src/run/child.ts'];
+
 const BASE = ['src/support', 'src/history', 'specs'];
 const SYSTEMS = [...BASE, 'checkers', 'src/hosts/node-api', 'src/run/clients', 'src/banks/system'];
 const RUNS = [...SYSTEMS, 'src/banks/registry.ts', 'src/scenario', 'src/run', 'src/hosts', 'src/nats'];
@@ -93,7 +96,7 @@ function whyForbidden(path: string, target: string): string | undefined {
     if (!listEarlierFeatures(own).includes(imported)) return `${own} does not come after ${imported} in FEATURE_ORDER`;
   }
   if (imported === undefined && isWithin(target, 'src/features'))
-    return path === 'src/api/exports.ts' ? undefined : 'only the bundle loads the list of features';
+    return IMPORT_ALL_FEATURES.includes(path) ? undefined : 'only entry points import the list of features';
   if (importsLaterServicePart(path, target)) return 'it comes later in SERVICE_ORDER';
   const [layer] = Object.keys(LAYERS)
     .filter((folder) => isWithin(path, folder))
