@@ -133,30 +133,13 @@ export function createDiskContents(): DiskContents & { exposeState(): { image: D
 
   /** Makes a write durable. */
   function store(write: UnsyncedWrite): void {
-    if (stranded.size > 0 && write.kind === 'truncate') cutStranded(write.length);
+    if (stranded.size > 0 && write.kind === 'truncate') cutStranded(stranded, write.length);
     if (stranded.size > 0 && write.kind === 'write' && storesWholePages)
       for (const { at } of splitWrite(write, DISK_PAGE_BYTES)) {
         for (const part of stranded.get(pageNumberOf(at)) ?? []) applyWrite(stored, cached, part);
         stranded.delete(pageNumberOf(at));
       }
     applyWrite(stored, cached, write);
-  }
-
-  /** Adds a write to `stranded`, and drops the earlier ones that it covers completely. */
-  function strand(write: DataWrite): void {
-    for (const part of splitWrite(write, DISK_PAGE_BYTES)) {
-      const others = stranded.get(pageNumberOf(part.at)) ?? [];
-      const visible = others.filter((other) => other.at < part.at || endOfWrite(other) > endOfWrite(part));
-      stranded.set(pageNumberOf(part.at), [...visible, part]);
-    }
-  }
-
-  function cutStranded(length: number): void {
-    for (const [page, parts] of stranded)
-      stranded.set(
-        page,
-        parts.flatMap((part) => (part.at < length ? cutWrite(part, length) : [])),
-      );
   }
 
   /** Applies a write to the cache, and queues it for the disk. */
@@ -208,7 +191,7 @@ export function createDiskContents(): DiskContents & { exposeState(): { image: D
       storesWholePages = writesWholePages;
       const writes = takeBefore(position);
       for (const write of writes) {
-        if (write.kind === 'write') strand(write);
+        if (write.kind === 'write') strand(stranded, write);
         else store(write);
       }
       return writes;
@@ -240,6 +223,23 @@ export function createDiskContents(): DiskContents & { exposeState(): { image: D
       flipImageBit(stored, cached, bit);
     },
   };
+}
+
+/** Adds a write to `stranded`, and drops the earlier ones that it covers completely. */
+function strand(stranded: Map<number, DataWrite[]>, write: DataWrite): void {
+  for (const part of splitWrite(write, DISK_PAGE_BYTES)) {
+    const others = stranded.get(pageNumberOf(part.at)) ?? [];
+    const visible = others.filter((other) => other.at < part.at || endOfWrite(other) > endOfWrite(part));
+    stranded.set(pageNumberOf(part.at), [...visible, part]);
+  }
+}
+
+function cutStranded(stranded: Map<number, DataWrite[]>, length: number): void {
+  for (const [page, parts] of stranded)
+    stranded.set(
+      page,
+      parts.flatMap((part) => (part.at < length ? cutWrite(part, length) : [])),
+    );
 }
 
 export const endOfWrite = ({ at, bytes }: DataWrite) => at + bytes.length;
