@@ -54,5 +54,5 @@ testService('is undecided if an update never does anything', async () => {
 
 testService('names such an update although a part of the suite passes', async () => {
   const { code, out } = await conform('system.yaml', ['--first', '1'], REFUSE_CANCEL);
-  expect([code, out]).toEqual([0, expect.stringMatching(/"cancel"\s+never\s+did/)]);
+  expect([code, out]).toEqual([0, expect.stringMatching(/The work of "cancel", which never\s+did/)]);
 });
