@@ -48,6 +48,7 @@ export async function conform(system: string, options: ConformOptions = {}): Pro
     'sim',
     'checkers',
     'config',
+    'mutant',
     'first',
     'only',
     'for',

@@ -124,7 +124,7 @@ export interface ExploreScenarioOptions extends CommonOptions, WholeProgramOptio
 }
 
 /** The options of `conform`. They correspond to the flags of `touchstone conform`. */
-export interface ConformOptions extends CommonOptions, Pick<RunOptions, 'sim' | 'checkers'> {
+export interface ConformOptions extends CommonOptions, Pick<RunOptions, 'sim' | 'checkers' | 'mutant'> {
   /** For a system with members and no scenario files: keys of its configuration, such as `{items: 1000}`. */
   config?: ConfigOption;
   /** Run only this many of the easiest scenarios. */

@@ -1,21 +1,35 @@
-import { join, relative } from 'node:path';
+import { relative, resolve } from 'node:path';
 import { requirementsOf } from '../banks/system/requirements.js';
 import type { System } from '../banks/system/system.js';
+import type { Requirement } from '../history/requirement.js';
 import { scenarioNameOf } from '../report/report.js';
 import type { PlannedRequirement } from '../report/requirements.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
 
-/** Returns a system's requirements with the scenarios that test each. Their links are relative to the current directory. */
+/** Returns a system's requirements with the scenarios that name each. Their links are relative to the current directory. */
 export function planRequirements(system: System, scenarios: readonly Scenario[]): PlannedRequirement[] {
-  // A system file with scenarios of its own, or with members, need not follow the specification.
-  if (system.file !== undefined && system.inheritsScenariosOf === undefined) return [];
-  return requirementsOf(system).map((requirement) => ({
-    ...requirement,
-    rules: requirement.rules.filter((rule) => system.spec.checks.includes(rule.split('/')[0])),
-    link: relative('', join(PACKAGE_ROOT, requirement.link)),
-    scenarios: scenarios.flatMap(({ file, requirements }) =>
-      requirements?.includes(requirement.name) ? scenarioNameOf(file) : [],
-    ),
-  }));
+  const isChecked = (rule: string) => system.spec.checks.includes(rule.split('/')[0]);
+  return requirementsOf(system).flatMap((requirement) => {
+    const { name, rules, link } = requirement;
+    const isOwn = isOwnRequirement(system, name);
+    const planned = {
+      ...requirement,
+      // A scenario may add the check of a rule that the user has named.
+      rules: isOwn ? rules : rules.filter(isChecked),
+      link: relative('', resolve(PACKAGE_ROOT, link)),
+      scenarios: scenarios.flatMap(({ file, requirements }) =>
+        requirements?.includes(name) ? scenarioNameOf(file) : [],
+      ),
+    };
+    // An author cannot act on a sentence of the node protocol that nothing tests.
+    const isListed =
+      isOwn || system.specifications !== undefined || planned.rules.length + planned.scenarios.length > 0;
+    return isListed ? planned : [];
+  });
+}
+
+/** Whether a requirement is in the `specification` of the system's file. */
+export function isOwnRequirement({ ownRequirements = [] }: System, name: Requirement['name']): boolean {
+  return ownRequirements.some((one) => one.name === name);
 }

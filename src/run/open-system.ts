@@ -56,6 +56,11 @@ export function isSystemCommand({ node }: System, run: NodeCommand): boolean {
   return isDeepStrictEqual(run, node);
 }
 
+/** Whether a node runs a command that the system's definition has: its own, or that of a mutant. */
+export function isDefinedCommand({ node, mutants }: System, run: NodeCommand): boolean {
+  return [node, ...Object.values(mutants).map((mutant) => mutant.node)].some((one) => isDeepStrictEqual(run, one));
+}
+
 const checkersBySystem = new WeakMap<System, ReadonlyMap<string, Checker>>();
 
 /** Returns the system's own checkers by name. Throws CheckerError if one is invalid. */

@@ -1,6 +1,7 @@
 import { traitsOf } from '../history/traits.js';
 import { type Transport, usesStdio } from '../hosts/node-api/transport.js';
 import { redactUrls } from '../support/redact.js';
+import { resolveMutantRun } from './resolve/nodes.js';
 import { isPeer, type Scenario } from './scenario.js';
 import type { SimulatorChoice } from './simulator-choice.js';
 
@@ -58,7 +59,8 @@ export function listInheritedNames(
 
 /** Returns a copy of the scenario in which every node but the peers runs a mutant of the reference implementation. */
 export function withMutant(scenario: Scenario, mutant: string): Scenario {
-  const run = { mutant };
+  const run = resolveMutantRun(scenario.definition, mutant);
+  const { config } = scenario.definition.mutants[mutant];
   const { ids } = (documentOf(scenario).nodes ?? {}) as { ids?: string[] };
   const declared = ids === undefined ? { count: scenario.nodes.length } : { ids };
   const peers = scenario.nodes.flatMap((node) =>
@@ -67,7 +69,12 @@ export function withMutant(scenario: Scenario, mutant: string): Scenario {
   return {
     ...scenario,
     nodes: scenario.nodes.map((node) => (isPeer(node.run) ? node : { id: node.id, run })),
-    source: { ...documentOf(scenario), nodes: { ...declared, run, ...Object.fromEntries(peers) } },
+    config: { ...scenario.config, ...config },
+    source: {
+      ...documentOf(scenario),
+      nodes: { ...declared, run: { mutant }, ...Object.fromEntries(peers) },
+      ...(config && { config: { ...Object(documentOf(scenario).config), ...config } }),
+    },
   };
 }
 

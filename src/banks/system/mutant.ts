@@ -7,7 +7,7 @@ import { PACKAGE_ROOT } from '../../support/package-root.js';
 import type { Mutant } from './system.js';
 
 /** A planted bug, defined as a diff against the system's reference implementation. */
-export type MutantDefinition = Required<Omit<Mutant, 'program'>>;
+export type MutantDefinition = Required<Pick<Mutant, 'diff' | 'bug' | 'kills'>>;
 
 /**
  * Creates a system's mutants from their definitions. tools/build/mutants.ts applies each diff to the sources and bundles

@@ -1,56 +1,73 @@
 /**
- * A requirement is a marked sentence of a specification, and is written nowhere else:
- *
- *     <span id="unknown-type" class="must" data-rules="protocol/died">A node must reply to ...</span>
- *
- * Scenarios name the requirements that they test. CONTRIBUTING.md describes the attributes.
+ * A system's requirements come from up to three places, in this order: the node protocol, the pages of the bank that it is or
+ * extends, and the `specification` of its file. The user's specification has the last word on names and on rules.
  */
 
+import { ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import type { Requirement } from '../../history/requirement.js';
 import { getOrCreate } from '../../support/collections.js';
+import { type Mark, parseMarks } from './marks.js';
 import { readSpecFile } from './spec-file.js';
 import type { System } from './system.js';
 
 const NODE_PROTOCOL = 'specs/README.md';
 
-const requirementsByBank = new Map<string, Requirement[]>();
+export type SpecifiedSystem = Pick<System, 'specifications' | 'ownRequirements' | 'file' | 'outside' | 'spec'>;
 
-/** Returns a system's requirements in the order of its specifications, after those of the node protocol. Only banks have any. */
-export function requirementsOf({ specifications }: Pick<System, 'specifications'>): readonly Requirement[] {
-  if (specifications === undefined) return [];
-  const bank = specifications.at(-1)!;
-  return getOrCreate(requirementsByBank, bank, () => [
-    ...parseRequirements(readSpecFile(NODE_PROTOCOL), NODE_PROTOCOL, bank, bank),
-    ...specifications.flatMap((owner) => {
-      const file = `specs/${owner}/README.md`;
-      return parseRequirements(readSpecFile(file), file, bank, owner);
-    }),
-  ]);
+const marksByFile = new Map<string, Mark[]>();
+const requirementsBySystem = new WeakMap<SpecifiedSystem, Requirement[]>();
+
+/** Returns the requirements of a bank or a system file. Other built-in systems have none. */
+export function requirementsOf(system: SpecifiedSystem): readonly Requirement[] {
+  if (!requirementsBySystem.has(system))
+    requirementsBySystem.set(system, addOwnRequirements(listInherited(system), system.ownRequirements ?? []));
+  return requirementsBySystem.get(system)!;
 }
 
-/** Returns the requirements in a Markdown text that apply to `system`. One without `data-systems` applies to `owner`. */
-function parseRequirements(text: string, file: string, system: string, owner: string): Requirement[] {
-  return [...text.matchAll(/<span\s([^>]*)>(.*?)<\/span>/gs)].flatMap(([, attributeText, markdown]) => {
-    const pairs = [...attributeText.matchAll(/([\w-]+)="([^"]*)"/g)].map(([, key, value]) => [key, value]);
-    const attributes: Record<string, string | undefined> = Object.fromEntries(pairs);
-    const words = (key: string) => attributes[key]?.split(/\s+/);
-    if (!(words('data-systems') ?? [owner]).includes(system)) return [];
-    const { id: name, class: level, 'data-transport': transport, 'data-untested': whyUntested } = attributes;
-    if (name === undefined || (level !== 'must' && level !== 'should'))
-      throw new Error(`${file}: a requirement needs an id, and the class must or should: <span ${attributeText}>`);
-    return {
-      name,
-      level,
-      sentence: toPlainText(markdown),
-      link: `${file}#${name}`,
-      rules: words('data-rules') ?? [],
-      ...(transport !== undefined && { transport }),
-      ...(whyUntested !== undefined && { whyUntested: toPlainText(whyUntested) }),
-    };
+/** Returns the requirements of the bank whose folders in specs/ are `specifications`, with those of the node protocol. */
+export function listBankRequirements(specifications: readonly string[] = []): Requirement[] {
+  const bank = specifications.at(-1);
+  if (bank === undefined) return [];
+  const select = (file: string, owner: string) =>
+    readMarks(file).flatMap(({ requirement, systems = [owner] }) => (systems.includes(bank) ? requirement : []));
+  return [
+    ...select(NODE_PROTOCOL, bank),
+    ...specifications.flatMap((owner) => select(`specs/${owner}/README.md`, owner)),
+  ];
+}
+
+export function isOfNodeProtocol({ link }: Requirement): boolean {
+  return link.startsWith(`${NODE_PROTOCOL}#`);
+}
+
+function listInherited({ specifications, file, outside, spec }: SpecifiedSystem): Requirement[] {
+  if (file === undefined) return listBankRequirements(specifications);
+  // Servers know nothing of the node protocol. Only their adapters do, which are not under test.
+  if (spec.members !== undefined || outside !== undefined) return [];
+  if (specifications !== undefined) return listBankRequirements(specifications);
+  return readMarks(NODE_PROTOCOL).flatMap(({ requirement, systems }) =>
+    systems === undefined && requirement.whyUntested === undefined ? requirement : [],
+  );
+}
+
+function addOwnRequirements(inherited: readonly Requirement[], own: readonly Requirement[]): Requirement[] {
+  const claimed = own.flatMap(({ rules }) => rules);
+  const isFree = (rule: string) => ![rule, ruleOfFinding(rule).split('/')[0]].some((name) => claimed.includes(name));
+  const yielding = inherited.map((one) => ({ ...one, rules: one.rules.filter(isFree) }));
+  const kept = yielding.filter(({ name }) => own.every((one) => one.name !== name));
+  // A sentence that replaces another is tested in the same way, unless it says how.
+  const completed = own.map((one) => {
+    const { rules = [], edges } = yielding.find(({ name }) => name === one.name) ?? {};
+    return { ...(edges && { edges }), ...one, ...(one.level === 'must' && one.rules.length === 0 && { rules }) };
   });
+  return [...kept, ...completed];
 }
 
-function toPlainText(markdown: string): string {
-  const withoutLinks = markdown.replace(/\[([^\]]*)\]\([^)]*\)/g, '$1');
-  return withoutLinks.replaceAll('**', '').replace(/\s+/g, ' ').trim();
+function readMarks(file: string): Mark[] {
+  return getOrCreate(marksByFile, file, () => {
+    const text = readSpecFile(file);
+    return parseMarks(text, file, (offset, { message }) => {
+      throw new Error(`${file}:${text.slice(0, offset).split('\n').length}: ${message}`);
+    });
+  });
 }

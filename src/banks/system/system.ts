@@ -1,5 +1,6 @@
 import type { CustomChecker } from '../../../checkers/core/custom-checker.js';
 import type { Group, Header, SystemSpec } from '../../history/header.js';
+import type { Requirement } from '../../history/requirement.js';
 import type { NodeProgram } from '../../hosts/node-api/program.js';
 import type { ClientOperation } from '../../run/clients/operation.js';
 import { UserError } from '../../support/user-error.js';
@@ -51,6 +52,8 @@ export interface System<Config = Record<string, unknown>> {
   inheritsScenariosOf?: string | undefined;
   /** The folders in specs/ whose pages have a bank's named requirements. Its own comes last. */
   specifications?: readonly string[];
+  /** @internal The requirements in the `specification` of its file. `requirementsOf` adds those that it inherits. */
+  ownRequirements?: readonly Requirement[];
   mutants: Record<string, Mutant<Config>>;
   /** Variants of the reference implementation that a scenario can run beside the node under test. */
   peers?: Readonly<Record<string, NodeProgram<Config>>> | undefined;
@@ -166,14 +169,20 @@ export interface EndedOperation {
   result: Record<string, unknown>;
 }
 
-/** The reference implementation with a planted bug. */
+/** The reference implementation with a planted bug. It has a `program`, or else `config`, `node` or both. */
 export interface Mutant<Config = Record<string, unknown>> {
-  program: NodeProgram<Config>;
+  program?: NodeProgram<Config>;
+  /** The settings that turn the bug on. They override those of a scenario. */
+  config?: Record<string, unknown>;
+  /** The command that runs in place of the system's `node`. */
+  node?: NonNullable<System['node']>;
+  /** The name of the requirement that the bug breaks. */
+  breaks?: string;
   /** The change to the reference, in the format of `applyMutantDiff`. Absent if the mutant is a separate program. */
   diff?: string;
   /** A one-line description of the bug. */
   bug: string;
-  /** Exactly the rules that the mutant's scenario violates, as checker/rule. */
+  /** Exactly the rules that the mutant's scenario violates, as checker/rule. Empty if it has no scenario of its own. */
   kills: readonly string[];
 }
 

@@ -41,6 +41,7 @@ export const addConformCommand: AddCommand = (program, console, finish) => {
       'node',
       'the command that starts your node (default: the reference implementation, or the node of a system file)',
     ),
+    declareOption('mutant', 'test this mutant instead of the reference implementation, to see how the suite fails'),
     'transport',
     'simulator',
     declareOption('client', 'the command that starts your client (default: the built-in client)'),

@@ -8,10 +8,11 @@ import { resolveSystemArgument } from '../../app/system-argument.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import { SYSTEMS } from '../../banks/registry.js';
 import { isDiffFileHeader, splitMutantDiff } from '../../banks/system/mutant-diff.js';
+import { requirementsOf } from '../../banks/system/requirements.js';
 import type { System } from '../../banks/system/system.js';
 import { planRequirements } from '../../conform/plan-requirements.js';
 import { openConformanceScenarios } from '../../conform/select-scenarios.js';
-import { escapeTerminal } from '../../report/escape.js';
+import { escapeTerminal, stringifySafely } from '../../report/escape.js';
 import { type TextLayout, wrapText } from '../../report/terminal/layout.js';
 import type { ClientOperation } from '../../run/clients/operation.js';
 import { FAULTS } from '../../run/faults/registry.js';
@@ -102,10 +103,10 @@ const LISTS: Readonly<Record<string, ListRows>> = {
   scenarios: listScenarios,
   mutants: (own) =>
     systemsToList(own).flatMap((system) =>
-      Object.entries(system.mutants).map(([name, { kills, bug }]) => [
+      Object.entries(system.mutants).map(([name, { kills, breaks = kills.join(', '), bug }]) => [
         name,
         system.name,
-        `${kills.join(', ')}: ${bug}`,
+        breaks === '' ? bug : `${breaks}: ${bug}`,
       ]),
     ),
   operations: (own) =>
@@ -121,15 +122,19 @@ const LISTS: Readonly<Record<string, ListRows>> = {
 /** Lists a system's requirements, each with its level, its sentence and its scenarios. */
 function formatRequirements(nameOrPath: string | undefined, isJson: boolean): string {
   const system = nameOrPath === undefined ? undefined : resolveSystemArgument(nameOrPath);
-  const requirements = system?.specifications ? planRequirements(system, openConformanceScenarios(system)) : [];
+  const hasAny = system !== undefined && requirementsOf(system).length > 0;
+  const requirements = hasAny ? planRequirements(system, openConformanceScenarios(system)) : [];
   if (requirements.length === 0) {
     const problem = system === undefined ? 'name a system' : `${system.name} has no named requirements`;
     const banks = Object.values(SYSTEMS).flatMap(({ name, specifications }) => (specifications ? name : []));
-    throw new UsageError(`${problem}. Use "touchstone list requirements SYSTEM" with one of: ${banks.join(', ')}.`);
+    throw new UsageError(
+      `${problem}. Use "touchstone list requirements SYSTEM" with one of: ${banks.join(', ')}, or a system file that has a "specification".`,
+    );
   }
-  if (isJson) return `${JSON.stringify({ system: system!.name, requirements }, null, 2)}\n`;
-  const rows = requirements.map(({ name, level, sentence, scenarios, whyUntested }) => {
-    const tests = whyUntested === undefined ? scenarios.join(', ') : `not tested: ${whyUntested}`;
+  if (isJson) return `${stringifySafely({ system: system!.name, requirements }, 2)}\n`;
+  const rows = requirements.map(({ name, level, sentence, scenarios, rules, whyUntested }) => {
+    const byRules = rules.length === 0 ? 'no scenario names it' : `every run that checks ${rules.join(' or ')}`;
+    const tests = whyUntested === undefined ? scenarios.join(', ') || byRules : `not tested: ${whyUntested}`;
     return [name, level, `${sentence} (${tests})`];
   });
   return alignColumns(rows, 'left')
@@ -183,15 +188,22 @@ Examples:
 
 /** Formats a mutant's description, the rules that it violates, and its diff. */
 function formatMutantDiff(system: System, name: string, layout: TextLayout): string {
-  const { bug, kills, diff = '' } = system.mutants[name]!;
+  const { bug, kills, breaks = kills.join(', '), diff = '' } = system.mutants[name]!;
   const { bold, good, bad, dim } = layout.palette;
   const changes = splitMutantDiff(diff).map((line) => {
     if (isDiffFileHeader(line)) return `  ${line}`;
     const color = line.startsWith('-') ? bad : line.startsWith('+') ? good : dim;
     return line === '' ? '' : `  ${color(line)}`;
   });
-  const rules = wrapText('  violates ', 11, kills.join(', '), layout);
-  return [bold(`${system.name}/${name}`), ...wrapText('  ', 2, bug, layout), ...rules, '', ...changes, ''].join('\n');
+  const rules = breaks === '' ? [] : wrapText('  violates ', 11, escapeTerminal(breaks), layout);
+  return [
+    bold(`${system.name}/${name}`),
+    ...wrapText('  ', 2, escapeTerminal(bug), layout),
+    ...rules,
+    '',
+    ...changes,
+    '',
+  ].join('\n');
 }
 
 /** Lists the bundled scenarios, or those of a user's system: the path, relative to the current directory, and the title. */

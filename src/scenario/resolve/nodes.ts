@@ -3,7 +3,7 @@ import type { SystemSpec } from '../../history/header.js';
 import { type SystemTraits, traitsOf } from '../../history/traits.js';
 import type { Transport } from '../../hosts/node-api/transport.js';
 import type { ScenarioDocument } from '../document.js';
-import type { PlannedNode } from '../scenario.js';
+import type { NodeRun, PlannedNode } from '../scenario.js';
 import { MAX_SCENARIO_NODES } from '../schema/nodes.js';
 import { unknownNameFields } from '../validate/unknown-name.js';
 
@@ -50,7 +50,7 @@ function resolveNumberedNodes(
 export function resolveNodes(
   document: ScenarioDocument,
   ids: readonly string[],
-  system: Pick<System, 'node' | 'spec' | 'peers'> | undefined,
+  system: Pick<System, 'node' | 'spec' | 'peers' | 'mutants'> | undefined,
 ): PlannedNode[] {
   const defaultRun = system?.node;
   const defaults = traitsOf(system?.spec).defaultTransport === 'stdio' ? { transport: 'stdio' as const } : {};
@@ -68,14 +68,33 @@ export function resolveNodes(
     if (own === undefined && raw.run === undefined && defaultRun !== undefined) return { id, run: defaultRun };
     const run = own ?? raw.run ?? 'reference';
     if (run === 'reference') return { id, run: { reference: true } };
-    if ('mutant' in run) return { id, run };
     const path = own === undefined ? ['nodes', 'run'] : ['nodes', id, 'run'];
+    if ('mutant' in run) {
+      if (own !== undefined && system?.mutants[run.mutant]?.config !== undefined)
+        document.report({
+          path: [...path, 'mutant'],
+          message: `the mutant ${run.mutant} sets "config", which all nodes share`,
+          expected: `nodes: {run: {mutant: ${run.mutant}}}`,
+        });
+      return { id, run: system === undefined ? run : resolveMutantRun(system, run.mutant) };
+    }
     if ('peer' in run) {
       if (system !== undefined) checkPeer(document, run.peer, Object.keys(system.peers ?? {}), [...path, 'peer']);
       return { id, run: { reference: true, peer: run.peer } };
     }
     return { id, run: { ...defaults, ...inherited, ...run, where: document.where([...path, 'command']) } };
   });
+}
+
+/** Returns what the nodes of a mutant run. One from a system file is an ordinary command, or differs only in its settings. */
+export function resolveMutantRun({ mutants, node }: Pick<System, 'mutants' | 'node'>, name: string): NodeRun {
+  const mutant = mutants[name];
+  return 'program' in mutant ? { mutant: name } : (mutant.node ?? node ?? { reference: true });
+}
+
+/** Returns the name in `nodes: {run: {mutant: NAME}}` of a scenario's document. */
+export function mutantNameOf(document: unknown): string | undefined {
+  return Object(Object(Object(document).nodes).run).mutant;
 }
 
 function checkPeer(document: ScenarioDocument, name: string, known: readonly string[], path: string[]): void {

@@ -1,4 +1,4 @@
-import { requirementsOf } from '../../banks/system/requirements.js';
+import { listBankRequirements, requirementsOf } from '../../banks/system/requirements.js';
 import type { System } from '../../banks/system/system.js';
 import type { ScenarioDocument } from '../document.js';
 import type { Scenario } from '../scenario.js';
@@ -10,7 +10,7 @@ type Mention = [name: unknown, path: FieldPath];
 /** Returns the requirements that the scenario, its steps and its `emits` name. They are checked against `system`, if it is given. */
 export function resolveRequirements(
   document: ScenarioDocument,
-  system: Pick<System, 'name' | 'specifications'> | undefined,
+  system: System | undefined,
 ): Pick<Scenario, 'requirements'> {
   const mentions = [
     ...listOf(document.value.requirements).map((name, i): Mention => [name, ['requirements', i]]),
@@ -28,12 +28,10 @@ function listMentions(step: unknown, path: FieldPath): Mention[] {
   return [[requirement, [...path, 'requirement']], ...concurrent];
 }
 
-function checkNames(
-  document: ScenarioDocument,
-  mentions: readonly Mention[],
-  system: Pick<System, 'name' | 'specifications'>,
-): void {
-  const known = requirementsOf(system).map(({ name }) => name);
+function checkNames(document: ScenarioDocument, mentions: readonly Mention[], system: System): void {
+  // A bank's scenario may also run on a file with members that extends the bank.
+  const all = [...requirementsOf(system), ...listBankRequirements(system.specifications)];
+  const known = [...new Set(all.map(({ name }) => name))];
   for (const [name, path] of mentions) {
     if (known.length === 0) document.report({ path, message: `${system.name} has no named requirements` });
     else if (!known.includes(String(name)))

@@ -20,7 +20,7 @@ import { findRequiredFeatures, hasResharding } from './features.js';
 import { resolveFinally } from './final-states.js';
 import type { KnownNames } from './known-names.js';
 import { withMovingClients } from './moving-clients.js';
-import { resolveNodeIds, resolveNodes } from './nodes.js';
+import { mutantNameOf, resolveNodeIds, resolveNodes } from './nodes.js';
 import { listGivenRequests, validateGiven } from './references.js';
 import { resolveRequirements } from './requirements.js';
 import { resolveClientIds, resolveSteps } from './steps.js';
@@ -32,10 +32,10 @@ import { resolveWorkload } from './workload.js';
  * so that no error is reported twice. The result is usable only if `document` has no errors afterwards.
  */
 export function resolveScenario(document: ScenarioDocument, registries: CompleteRegistries): Scenario {
+  const systemName = String(document.value.system);
+  const system = Object.hasOwn(registries.systems, systemName) ? registries.systems[systemName] : undefined;
+  addMutantConfig(document, system);
   const { value } = document;
-  const system = Object.hasOwn(registries.systems, String(value.system))
-    ? registries.systems[String(value.system)]
-    : undefined;
   const traits = traitsOf(system?.spec);
   const nodes = resolveNodeIds(document, traits, system?.spec.members);
   const hasAdmin = hasResharding(document);
@@ -196,6 +196,14 @@ function listReservedNames(names: KnownNames, registries: CompleteRegistries): s
 function resolvePlans(document: ScenarioDocument, sections: readonly Section[], known: SectionContext) {
   const plans = sections.toReversed().map((section) => [section.name, section.resolve(document, known)] as const);
   return Object.fromEntries(plans.filter(([, plan]) => plan !== undefined));
+}
+
+/** The settings become part of the document, so that a scenario that is made from this one has the bug too. */
+function addMutantConfig(document: ScenarioDocument, system: System | undefined): void {
+  const { value } = document;
+  const name = document.isValid(['nodes']) && document.isValid(['config']) ? mutantNameOf(value) : undefined;
+  const settings = name === undefined ? undefined : system?.mutants[name]?.config;
+  if (settings !== undefined) document.value = { ...value, config: { ...Object(value.config), ...settings } };
 }
 
 function resolveConfig(

@@ -49,8 +49,14 @@ export interface SystemDocument extends Pick<SystemSpec, (typeof SPEC_SECTIONS)[
   limits?: System['limits'];
   checks?: (string | Record<string, Fields> | CustomChecker | AnyRules)[];
   scenarios?: string;
+  specification?: string;
+  mutants?: Record<string, MutantDefinition>;
   /** @internal No file has this key. A section sets it if the nodes are servers, which know nothing of Touchstone's protocol. */
   servers?: { printed: PrintedEvent[] };
+}
+
+export interface MutantDefinition extends Pick<SystemDocument, 'description' | 'config' | 'node'> {
+  breaks?: string;
 }
 
 /** An event that a server reports by printing a line. */

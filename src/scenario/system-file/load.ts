@@ -5,9 +5,11 @@ import { compileSystem } from './compile.js';
 import type { SystemDocument } from './definition.js';
 import { adoptFullSystem } from './full-system.js';
 import { withoutFunctions } from './functions.js';
+import { compileMutants } from './mutants.js';
 import { systemFileSchema } from './schema.js';
 import { listSystemSections } from './section.js';
 import { openSystemSource, type SystemFileSource } from './source.js';
+import { readSpecification } from './specification.js';
 
 /** Whether the name of a system is the path of a system file. */
 export function isSystemPath(text: string): boolean {
@@ -41,6 +43,10 @@ export function loadSystemFile(path: string, { checkers, systems = SYSTEMS }: Sc
   const base = extended && sections.reduce((one, section) => section.adaptBase?.(one, document) ?? one, extended);
   const system = compileSystem(source, document, base, sections);
   if (source.hasErrors()) for (const section of sections) section.addErrors?.(source, system);
+  source.throwIfInvalid();
+  if (document.specification !== undefined)
+    system.ownRequirements = readSpecification(source, document.specification, system);
+  system.mutants = compileMutants(source, document, system);
   source.throwIfInvalid();
   return system;
 }

@@ -160,6 +160,29 @@ export const SYSTEM_NODE_SCHEMA = recordSchema(
   'The program that nodes run, unless the scenario or `--node` names another.',
 );
 
+const MUTANTS_SCHEMA: GrammarSchema = {
+  description: 'Planted bugs, by name. `selftest` shows that the conformance suite catches each.',
+  type: 'object',
+  additionalProperties: false,
+  patternProperties: {
+    '^\\w[\\w.-]*$': {
+      title: 'a name of letters, digits and hyphens',
+      examples: ['NAME'],
+      ...recordSchema(
+        {
+          description: text('A one-line description of the bug.'),
+          config: { description: 'The settings that turn the bug on.', type: 'object', minProperties: 1 },
+          node: { ...SYSTEM_NODE_SCHEMA, description: 'The program with the bug, in place of that in `node`.' },
+          breaks: text('The requirement that the bug breaks. It is optional without a `specification`.'),
+        },
+        [],
+        'A planted bug. It needs `config`, `node` or both.',
+      ),
+    },
+  },
+  examples: ['{overdraft: {config: {bug: overdraft}, breaks: no-overdraft}}'],
+};
+
 const MESSAGE_SCHEMA = orEmpty(
   recordSchema(
     {
@@ -284,6 +307,11 @@ export function systemFileSchema(registries: Registries, generator: GrammarSchem
       ...text('The folder of the scenarios that `conform` runs, relative to this file.'),
       default: 'scenarios',
     },
+    specification: {
+      ...text('The Markdown file whose marked sentences are the requirements, relative to this file.'),
+      examples: ['./SPEC.md'],
+    },
+    mutants: MUTANTS_SCHEMA,
     ...sectionSchemas(),
   };
   const extension = {

@@ -25,7 +25,7 @@ import { escapeTerminal, quoteShellWord } from '../../../report/escape.js';
 import type { Report } from '../../../report/report.js';
 import { repeatThoroughly } from '../../../run/determinism.js';
 import { parseRecordedScenario } from '../../../run/open-scenario.js';
-import { isSystemCommand } from '../../../run/open-system.js';
+import { isDefinedCommand } from '../../../run/open-system.js';
 import { testbedOf } from '../../../run/testbed.js';
 import { listInheritedNames, withClientCommand, withNodeCommand } from '../../../scenario/overrides.js';
 import type { Scenario } from '../../../scenario/scenario.js';
@@ -156,7 +156,7 @@ export function describeMissingPrograms(
   if (testbedOf(scenario).needsRecordedCommands(scenario, history.header.host === 'sim'))
     return 'replay never runs a command from a history. To test the outside system again, run the scenario file.';
   const [command] = nodes.flatMap(({ run }) =>
-    'command' in run && !isSystemCommand(definition, run) ? [run.command.map(quoteShellWord).join(' ')] : [],
+    'command' in run && !isDefinedCommand(definition, run) ? [run.command.map(quoteShellWord).join(' ')] : [],
   );
   const missing = [
     ...(command !== undefined && request.node === undefined
@@ -185,7 +185,7 @@ function withoutConfirmed(config: Scenario['config'], flags: readonly string[] =
 /** Whether a node runs the command from the system file. The user named that file, so the command may be run. */
 export function runsSystemCommand({ history, file, system }: RecordedRun): boolean {
   if (system === undefined) return false;
-  return parseRecordedScenario(history, file, system).nodes.some(({ run }) => isSystemCommand(system, run));
+  return parseRecordedScenario(history, file, system).nodes.some(({ run }) => isDefinedCommand(system, run));
 }
 
 function hasClientProcesses(history: History): boolean {

@@ -46,11 +46,11 @@ export async function searchAfterScenarios(
   context: AppContext,
   onSaved: (report: Report, history: History | undefined) => void,
 ): Promise<ConformanceSearch> {
-  const { out, jobs, node, transport, simulator, mix, client, blackBox, config } = request;
+  const { out, jobs, node, transport, simulator, mix, client, blackBox, config, mutant } = request;
   const wanted = derived ? MEMBER_SEARCH_SEEDS_PER_SEED * derived.seeds : SEARCH_SEEDS_PER_SEED * seedsPerScenario;
   const seeds = Math.min(MAX_CONFORMANCE_SEARCH_SEEDS, wanted);
   const search: RunRequest = {
-    ...{ out, jobs, node, transport, simulator, mix, client, blackBox, config },
+    ...{ out, jobs, node, transport, simulator, mix, client, blackBox, config, mutant },
     ...{ sim: true, firstSeed: 1, seeds, shrink: false, checkers: [], flags: searchFlagsOf(nameOrPath, request) },
     // A known failure on an early seed must not hide a new one.
     failFast: request.baseline === undefined,
@@ -78,7 +78,7 @@ function searchFlagsOf(nameOrPath: string, { flags }: RunRequest): OptionFlags {
   const isAmbiguous = openExploredScenario(nameOrPath) !== undefined;
   const needsFlag = !isSimulatedByDefault(resolveSystemArgument(nameOrPath));
   return {
-    ...pickFlags(flags, [...PROGRAM_OPTIONS, 'blackBox', 'config']),
+    ...pickFlags(flags, [...PROGRAM_OPTIONS, 'blackBox', 'config', 'mutant']),
     ...(needsFlag && { sim: true }),
     ...(isAmbiguous && { generate: true }),
   };
@@ -100,7 +100,7 @@ export function formatLongerSearch(nameOrPath: string, request: RunRequest, prog
   const flags = searchFlagsOf(nameOrPath, request);
   const args = [
     asPathArgument(nameOrPath),
-    ...formatOptions(flags, ['generate', 'sim', 'config']),
+    ...formatOptions(flags, ['generate', 'sim', 'config', 'mutant']),
     ...formatOptions(flags),
   ];
   return `To search for deeper bugs with generated scenarios, run:\n${formatCommandLine(program, ['explore', ...args, '--for', '10m'])}\n`;
