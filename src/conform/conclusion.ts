@@ -1,12 +1,13 @@
 /** The last lines that `conform` prints: the results, and the one thing to fix next. */
 
+import { findingIdOf } from '../../checkers/core/finding-id.js';
 import { isLikelyRootCause, violationsInReportOrder } from '../../checkers/core/violation-order.js';
 import type { ExcuseTest } from '../report/ci/junit.js';
 import { escapeTerminal, quoteShellWord } from '../report/escape.js';
 import { formatDetailLines } from '../report/explainer.js';
 import { isExplainedByTraffic } from '../report/explanation/step.js';
 import { deriveReportOutcome } from '../report/outcome.js';
-import { formatUnmetExpectation, rerunCommandOf, scenarioNameOf } from '../report/report.js';
+import { formatUnmetExpectation, type Report, rerunCommandOf, scenarioNameOf } from '../report/report.js';
 import { findOwnerOfRule, type RequirementResult } from '../report/requirements.js';
 import { formatFailureScreen } from '../report/terminal/failure-screen.js';
 import type { TextLayout } from '../report/terminal/layout.js';
@@ -84,7 +85,7 @@ export function formatConformanceConclusion(
     ...splitMessageLines(`Fix next: ${summary}`),
     ...cause,
     ...title,
-    ...quoteRequirementOf(first, suiteSummary),
+    ...quoteRequirementOf(first.report, suiteSummary),
   ].map(escapeTerminal);
   const steps = first.report.explanations?.[0]?.steps ?? [];
   const violation = firstViolationPerRule(checks)[0]?.violation;
@@ -97,31 +98,39 @@ export function formatConformanceConclusion(
   return formatFailureScreen({ head, steps, tail: commands }, layout).trimEnd();
 }
 
+/** Returns the lines that quote the requirement which explains a failed run best, and link to it. They are not escaped. */
+export function quoteRequirementOf(report: Report, { requirements = [] }: ConformanceSummary): string[] {
+  const { requirement, step } = chooseRequirementToQuote(report, requirements);
+  if (requirement === undefined) return [];
+  // The quote makes sense only beside its step.
+  const isInSummary = step === undefined || (step === report.unmet[0] && deriveReportOutcome(report).kind === 'missed');
+  return [
+    ...(isInSummary ? [] : splitMessageLines(`Also: ${formatUnmetExpectation(report, step)}`)),
+    `Requirement ${quoteRequirement(requirement)}`,
+    requirement.link,
+  ];
+}
+
 /**
- * Quotes the requirement that explains a failed run best: that of its first unmet step, of its first violation, or of a later step.
- * Failing those, it quotes one that the scenario has broken, or else the only suspected one.
+ * Chooses the requirement of a failed run's first unmet step, of its first violation, or of a later step. Failing those, it chooses one
+ * that the scenario has broken, or else the only suspected one. `step` is set if a step names it.
  */
-function quoteRequirementOf({ report }: ConformanceRun, { requirements = [] }: ConformanceSummary): string[] {
-  const quote = (one: RequirementResult) => [`Requirement ${quoteRequirement(one)}`, one.link];
+export function chooseRequirementToQuote(
+  report: Report,
+  requirements: readonly RequirementResult[],
+): { requirement: RequirementResult | undefined; step?: Report['unmet'][number] } {
   const failed = requirements.filter(({ failedIn }) => failedIn?.includes(scenarioNameOf(report.file ?? '')));
-  const rule = violationsInReportOrder(report.checks)[0]?.name ?? '';
-  const owner = findOwnerOfRule(failed, rule);
+  const [first] = violationsInReportOrder(report.checks);
+  const owner = first && findOwnerOfRule(failed, findingIdOf(first.checker, first.violation));
   // A node that exits or never replies fails a step, whatever that step is about.
-  if (owner !== undefined && (isLikelyRootCause(rule) || rule === 'progress/unanswered')) return quote(owner);
+  if (owner !== undefined && (isLikelyRootCause(first.name) || first.name === 'progress/unanswered'))
+    return { requirement: owner };
   const step = report.unmet.find(({ requirement }) => requirement !== undefined);
   const named = requirements.filter(hasFailed).find(({ name }) => name === step?.requirement);
-  const isFirst = step === report.unmet[0];
-  if (step !== undefined && named !== undefined && (isFirst || owner === undefined)) {
-    // The quote makes sense only beside its step.
-    const isInSummary = isFirst && deriveReportOutcome(report).kind === 'missed';
-    return [
-      ...(isInSummary ? [] : splitMessageLines(`Also: ${formatUnmetExpectation(report, step)}`)),
-      ...quote(named),
-    ];
-  }
+  if (step !== undefined && named !== undefined && (step === report.unmet[0] || owner === undefined))
+    return { requirement: named, step };
   const onlyCandidate = failed.length === 1 ? failed[0] : undefined;
-  const best = owner ?? failed.find(({ status }) => status === 'broken') ?? onlyCandidate;
-  return best === undefined ? [] : quote(best);
+  return { requirement: owner ?? failed.find(({ status }) => status === 'broken') ?? onlyCandidate };
 }
 
 function formatSuccess({ scenarios, notRun, notSupported }: ConformanceSummary): string {

@@ -11,10 +11,12 @@ import type { AppContext } from '../app/context.js';
 import { EXIT } from '../app/exit-code.js';
 import type { RunRequest } from '../app/options/run-request.js';
 import { resolveSystemArgument } from '../app/system-argument.js';
+import { escapeTerminal } from '../report/escape.js';
+import { addBrokenRequirements } from '../report/requirements.js';
 import { PLAIN_LAYOUT } from '../report/terminal/layout.js';
 import { addIfAbsent } from '../support/collections.js';
-import { concludeSuite } from './conclude-suite.js';
-import { formatConformanceConclusion } from './conclusion.js';
+import { concludeSuite, type TestedSuite } from './conclude-suite.js';
+import { formatConformanceConclusion, quoteRequirementOf } from './conclusion.js';
 import type { ConformanceResults, ConformHooks } from './conform-hooks.js';
 import { keepFailedSteps } from './keep-failed-steps.js';
 import { type ConformanceTest, type FollowUpResult, SUITES } from './suite.js';
@@ -24,6 +26,8 @@ export interface ConformanceOutcome extends ConformanceResults {
   /** What the baseline excuses, and what to fix next. */
   conclusion: string;
   followUp: FollowUpResult;
+  /** Why the simulation has stopped the suite, if it has. */
+  stopReason: ReturnType<TestedSuite['guard']['stopReason']>;
   code: number;
 }
 
@@ -45,7 +49,7 @@ export async function testConformance(
   for (const suite of Object.values(SUITES))
     if (suite.appliesTo(system, request)) Object.assign(stages, await suite.open(test));
 
-  const tested = await stages.search(await stages.run(request));
+  const tested = withSearchFindings(await stages.search(await stages.run(request)));
 
   const verdict = concludeSuite(tested, nameOrPath, context.program);
   const { results } = verdict;
@@ -56,7 +60,9 @@ export async function testConformance(
   const advice =
     verdict.advice ??
     formatConformanceConclusion(results.runs, results.summary, results.isExcused, context.program, layout);
-  const conclusion = verdict.baselineNotes + advice;
+  const ofSearch = results.search?.failures.find((report) => report === verdict.toFix);
+  const quote = ofSearch === undefined ? [] : quoteRequirementOf(ofSearch, results.summary).map(escapeTerminal);
+  const conclusion = verdict.baselineNotes + [advice, ...quote].join('\n');
   hooks.onConclusion?.(conclusion);
 
   const followUp = await planned.perform();
@@ -65,7 +71,14 @@ export async function testConformance(
   if (notice !== undefined) context.onNotice(notice);
   // The follow-up comes after the verdict is printed, and the user may interrupt that too.
   const code = results.interrupted || followUp.interrupted ? EXIT.interrupted : verdict.code;
-  return { ...results, conclusion, followUp, code };
+  return { ...results, conclusion, followUp, stopReason: tested.guard.stopReason(), code };
+}
+
+function withSearchFindings(tested: TestedSuite): TestedSuite {
+  const { summary, search } = tested.results;
+  if (search === undefined || summary.requirements === undefined) return tested;
+  const requirements = addBrokenRequirements(summary.requirements, search.failures);
+  return { ...tested, results: { ...tested.results, summary: { ...summary, requirements } } };
 }
 
 function withDistinctNotices(context: AppContext): AppContext {

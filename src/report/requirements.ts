@@ -4,10 +4,11 @@
  * Two things prove that a requirement is broken: the first unmet step of a run names it, or a violated rule belongs to it. Some
  * requirements, such as ignoring duplicates, show only in what follows from them. Such a one is *suspected* if every scenario in which
  * some problem occurs tests it. A requirement passes if all of its scenarios that ran have passed, and one of them checked its rules.
+ * If no scenario names it, every run that checks its rules tests it.
  */
 
 import { violatedRules } from '../../checkers/core/expected-verdict.js';
-import { formatFindingId } from '../../checkers/core/finding-id.js';
+import { findingIdOf, formatFindingId, ruleOfFinding } from '../../checkers/core/finding-id.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
 import { violationsInReportOrder } from '../../checkers/core/violation-order.js';
 import type { Requirement } from '../history/requirement.js';
@@ -38,7 +39,7 @@ export interface DeclinedRequirement {
 
 /** What the assessment reads of a run's report. */
 type RunOutcome = Pick<Report, 'file' | 'asExpected' | 'checks' | 'unmet'> &
-  Partial<Pick<Report, 'because'> & { declined: DeclinedRequirement[]; isWarning: boolean }>;
+  Partial<Pick<Report, 'because'> & { declined: DeclinedRequirement[]; invariants: string[]; isWarning: boolean }>;
 
 /** A violated rule or an unmet expectation of one run. */
 interface Problem {
@@ -71,9 +72,20 @@ export function assessRequirements(
     const suspects = level === 'should' ? [] : hints;
     const unexplained = suspects.filter(({ scenario }) => !hasBrokenStep(byScenario.get(scenario)!));
     if (unexplained.length > 0) return { ...fields, status: 'suspected', ...describeProblems(unexplained) };
-    const why = whyNotTested(requirement, own);
+    const why =
+      requirement.whyUntested ??
+      (scenarios.length > 0 ? whyNotTested(requirement, own) : whyRulesNotTested(rules, reports));
     return why === undefined ? { ...fields, status: 'passed' } : { ...fields, status: 'not-tested', why };
   });
+}
+
+/** Adds the requirements that further runs prove broken, such as those of a search. They belong to no scenario, so they confirm none. */
+export function addBrokenRequirements(
+  results: readonly RequirementResult[],
+  failures: readonly RunOutcome[],
+): RequirementResult[] {
+  const assessed = assessRequirements(results, failures);
+  return results.map((one, i) => (one.status !== 'broken' && assessed[i].status === 'broken' ? assessed[i] : one));
 }
 
 /** A step that names a requirement says more than the requirements of its whole scenario. */
@@ -84,11 +96,11 @@ function hasBrokenStep(reports: readonly RunOutcome[]): boolean {
 function listProblems(planned: readonly PlannedRequirement[], report: RunOutcome): Problem[] {
   if (report.asExpected) return [];
   const scenario = scenarioNameOf(report.file!);
-  const violations = violationsInReportOrder(report.checks).map(({ name, violation }) => ({
+  const violations = violationsInReportOrder(report.checks).map(({ name, checker, violation }) => ({
     kind: name,
     scenario,
     summary: violation.summary,
-    broken: findOwnerOfRule(planned, name),
+    broken: findOwnerOfRule(planned, findingIdOf(checker, violation)),
   }));
   // A later step may fail only because an earlier one did. But a missed `should` does no harm, so it explains no other failure.
   const isShould = (step: RunOutcome['unmet'][number]) => expectsShould(planned, step);
@@ -129,21 +141,20 @@ export function expectsShould(
   return requirements.some(({ name, level }) => name === requirement && level === 'should');
 }
 
-/** Returns the requirement that lists a rule, or else the one that lists its checker. */
+/** Takes a rule, or the ID of a finding. Returns the requirement that lists that, or else its rule, or else its checker. */
 export function findOwnerOfRule<One extends Pick<Requirement, 'rules'>>(
   requirements: readonly One[],
-  rule: string,
+  id: string,
 ): One | undefined {
   const find = (name: string) => requirements.find(({ rules }) => rules.includes(name));
-  return find(rule) ?? find(rule.split('/')[0]);
+  return find(id) ?? find(ruleOfFinding(id)) ?? find(id.split('/')[0]);
 }
 
 function describeProblems(problems: readonly Problem[]): Pick<RequirementResult, 'why' | 'failedIn'> {
   return { why: problems[0].summary, failedIn: [...new Set(problems.map(({ scenario }) => scenario))] };
 }
 
-function whyNotTested({ name, whyUntested, rules }: Requirement, own: readonly RunOutcome[]): string | undefined {
-  if (whyUntested !== undefined) return whyUntested;
+function whyNotTested({ name, rules }: Requirement, own: readonly RunOutcome[]): string | undefined {
   if (own.length === 0) return 'no matching scenario ran';
   const unpassed = own.filter(({ asExpected }) => !asExpected);
   const broken = unpassed.filter(({ checks, unmet }) => unmet.length > 0 || violatedRules(checks).length > 0);
@@ -153,8 +164,20 @@ function whyNotTested({ name, whyUntested, rules }: Requirement, own: readonly R
   const declined = own.flatMap((run) => run.declined ?? []).find(({ requirement }) => requirement === name);
   if (declined !== undefined)
     return `the node answers "${declined.request}" with error 10 (not supported), which is allowed`;
-  const wasChecked = (rule: string) => own.some(({ checks }) => checks.some((check) => hasChecked(check, rule)));
-  return rules.length === 0 || rules.some(wasChecked) ? undefined : 'no run could check the rules';
+  return rules.length === 0 ? undefined : whyRulesNotTested(rules, own);
+}
+
+function whyRulesNotTested(rules: readonly string[], runs: readonly RunOutcome[]): string | undefined {
+  if (rules.length === 0) return 'no scenario names it';
+  const checking = runs.filter((run) => rules.some((rule) => wasCheckedIn(run, rule)));
+  if (checking.some(({ asExpected, isWarning }) => asExpected || isWarning)) return undefined;
+  return checking.length > 0 ? 'no run that checked the rules has passed' : 'no run could check the rules';
+}
+
+/** A named invariant is checked only if a node has reported it. */
+function wasCheckedIn({ checks, invariants = [] }: RunOutcome, id: string): boolean {
+  const rule = ruleOfFinding(id);
+  return (id === rule || invariants.includes(id)) && checks.some((check) => hasChecked(check, rule));
 }
 
 /** `name` is a rule as `checker/rule`, or a whole checker. */

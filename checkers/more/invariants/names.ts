@@ -1,12 +1,26 @@
+import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { getOrCreate } from '../../../src/support/collections.js';
-import type { NamedRule } from '../../core/finding-id.js';
+import { findingIdOf, type NamedRule } from '../../core/finding-id.js';
 import { truncateMessage } from '../../core/findings.js';
+import { invariantClaimsOf, isName } from './events.js';
 
 /** Returns the name of the invariant that a key is an instance of: `leader/*` for `leader/7` and for `["leader", 7]`. */
 export function nameOfInvariantKey(key: unknown): string {
   const parts = [key].flat().map((part) => (typeof part === 'string' ? part : canonicalJson(part)));
   return truncateMessage(maskNumbers(parts.join('/')));
+}
+
+/** Returns the IDs that the violations of the reported invariants would have. */
+export function listReportedInvariants(history: History): string[] {
+  const ids = (['agree', 'monotonic', 'assert'] as const).flatMap((rule) =>
+    invariantClaimsOf(history, rule).flatMap(({ body: { key = null, name } }) => {
+      if (rule === 'assert')
+        return isName(name) ? findingIdOf('invariants', { rule, name: truncateMessage(name) }) : [];
+      return key === null ? [] : findingIdOf('invariants', { rule, name: nameOfInvariantKey(key) });
+    }),
+  );
+  return [...new Set(ids)];
 }
 
 /** A word with a digit is taken for an ID, except that the first word keeps a prefix, as in `slot-18`. */

@@ -4,6 +4,7 @@ import { lastRepliesOf } from '../../../checkers/analysis/replies.js';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { findIneffectiveFaults } from '../../../checkers/core/obligations/faults.js';
 import { assessProperties, type PropertyCoverage } from '../../../checkers/core/obligations/properties.js';
+import { listReportedInvariants } from '../../../checkers/more/invariants/names.js';
 import { ERROR_CODES } from '../../history/error-codes.js';
 import type { PromiseSpec } from '../../history/header.js';
 import type { History } from '../../history/history.js';
@@ -34,6 +35,8 @@ export interface RunCoverage {
   properties: PropertyCoverage[];
   /** The requirements on `dump` and `outcome` that a node did not have to meet, because it does not support the request. */
   declined?: DeclinedRequirement[];
+  /** The invariants that nodes reported, each as the ID that its violation would have. */
+  invariants?: string[];
 }
 
 /** Whether the run met everything except the expectations of a `should`. */
@@ -47,10 +50,12 @@ export function measureCoverage(
   properties: readonly PromiseSpec[],
 ): RunCoverage {
   const declined = listDeclinedRequirements(history);
+  const invariants = listReportedInvariants(history);
   return {
     faults: findIneffectiveFaults(history),
     properties: assessProperties(history, report.checks, properties),
     ...(declined.length > 0 && { declined }),
+    ...(invariants.length > 0 && { invariants }),
   };
 }
 

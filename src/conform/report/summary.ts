@@ -135,6 +135,7 @@ export function summarizeConformance(
           ...(warning ?? report),
           isWarning: warning !== undefined && report.asExpected,
           declined: coverage?.declined ?? [],
+          invariants: coverage?.invariants ?? [],
         },
   );
   const exits = listNotes(completed, 'member-exit');

@@ -1,5 +1,6 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Command } from 'commander';
 import { isBlocking } from '../../../checkers/core/obligations/obligation.js';
 import { type CheckSelection, selectChecks } from '../../app/check-selection.js';
 import { EXIT } from '../../app/exit-code.js';
@@ -13,7 +14,7 @@ import { createOutputDirectory } from '../../app/reports/output-paths.js';
 import { UsageError } from '../../app/usage-error.js';
 import { SYSTEMS } from '../../banks/registry.js';
 import type { AddCommand } from '../../cli/command.js';
-import { type CliConsole, createProgressLine, layoutFor } from '../../cli/console.js';
+import { type CliConsole, contextOf, createProgressLine, layoutFor } from '../../cli/console.js';
 import { type CheckFlags, formatCheckFlags, parseCheckFlags, validateCheckFlags } from '../../cli/flags/check-flags.js';
 import { JSON_OPTION } from '../../cli/output/report-files.js';
 import { readHistoryFile } from '../../history/io/read.js';
@@ -22,6 +23,7 @@ import { readLogHead } from '../../history/logs/source.js';
 import { quoteShellWord, stringifySafely } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
 import type { CheckOverrides } from '../../run/check-run.js';
+import { isSystemPath } from '../../scenario/system-file/load.js';
 import { didYouMean } from '../../support/did-you-mean.js';
 import { pluralize } from '../../support/pluralize.js';
 import { type MutantResult, rulesNeverViolated, runSystemMutants } from './run-mutants.js';
@@ -33,34 +35,53 @@ import {
   mutantCatalogJson,
   mutationTestJson,
 } from './selftest-report.js';
+import { formatSuiteTest, suiteTestJson } from './suite/suite-report.js';
+import { testSuite } from './suite/test-suite.js';
 
 interface Options extends Pick<CheckFlags, 'checker' | 'level'>, Pick<Requirements, 'blackBox'> {
   seed: string;
-  seeds: string;
+  seeds?: string;
   max: string;
   out?: string;
   json?: boolean;
 }
 
+const DEFAULT_SEEDS = '3';
+/** The suite of a system file chooses its own checks and seeds. */
+const HISTORY_FLAGS = ['max', 'seed', 'checker', 'level'];
+
 /** `touchstone selftest`. */
 export const addSelftestCommand: AddCommand = (program, console, finish) => {
   program
     .command('selftest')
-    .description("test the checkers, by running a system's mutants or by mutating a passing history")
+    .description(
+      'show that a conformance suite or the checkers can fail, by running mutants or by mutating a passing history',
+    )
     .argument(
       '[system|history]',
-      'a system whose mutants are run, or a passing history to mutate (default: the mutants of all systems)',
+      'a system file whose suite is tested, a built-in system whose mutants are run, or a passing history to mutate (default: the mutants of all built-in systems)',
     )
-    .option('--seeds <count>', 'the number of seeds with which each mutant is run', '3')
+    .option(
+      '--seeds <count>',
+      `the number of seeds with which each mutant is run (default: ${DEFAULT_SEEDS}, or as in conform for a system file)`,
+    )
     .option('--max <count>', 'the maximum number of events at which each mutation is applied', '5')
     .option('--seed <number>', 'the first seed for mutants, or the seed that chooses where a history is mutated', '1')
     .option('--checker <name...>', "test only these checkers, even if the history's header does not list them")
     .option('--level <level>', 'check transactions at this isolation level')
     .option('--black-box', 'accept a history that passes only with touchstone check --black-box')
-    .option('--out <folder>', 'save each mutated history that a checker missed to this directory')
+    .option(
+      '--out <folder>',
+      'save each mutated history that a checker missed, or the runs of a system file, to this directory',
+    )
     .option(...JSON_OPTION)
     .addHelpText('after', HELP)
-    .action(async (target: string | undefined, options: Options) => {
+    .action(async (target: string | undefined, options: Options, command: Command) => {
+      if (target !== undefined && isSystemPath(target)) {
+        const misplaced = HISTORY_FLAGS.find((name) => command.getOptionValueSource(name) === 'cli');
+        if (misplaced !== undefined) throw new UsageError(`--${misplaced} does not apply to a system file. Remove it.`);
+        return finish(await printSuiteTest(target, options, console));
+      }
       validateCheckFlags(options);
       if (target !== undefined && !Object.hasOwn(SYSTEMS, target))
         return finish(testHistory(target, await parseCheckFlags(options), options, console));
@@ -72,20 +93,37 @@ export const addSelftestCommand: AddCommand = (program, console, finish) => {
 };
 
 const HELP = `
-A mutant is a reference implementation with a planted bug. A mutation edits a copy of a history so that it looks as if a
+A mutant is a reference implementation with a planted bug. For a system file, the reference must pass the suite of "conform",
+each of the file's mutants must fail it, and each "must" of its specification needs a scenario and a mutant.
+
+A mutation edits a copy of a history so that it looks as if a
 node or the recorder had a bug. It also updates the events that depend on the edit. "touchstone list mutations" shows which
 rules must detect each mutation. A checker detects it by reporting a violation, or by reporting that its evidence is
 malformed or missing. The report counts the two separately. The history must be a passing Touchstone history.
 
 Examples:
+  touchstone selftest ./system.yaml
   touchstone selftest                                     # the mutants of all systems
   touchstone selftest mutex-ledger --seeds 10
   touchstone selftest runs/contention-42/history.jsonl
   touchstone selftest history.jsonl --max 100 --seed 7 --out survivors
   touchstone selftest history.jsonl --checker serializability --json | jq .checkers
 
-Exit codes: 0 everything was detected, 1 a mutant or mutation survived, 2 bad usage or input.
+Exit codes: 0 everything was detected, 1 a mutant or mutation survived, or a requirement is untested, 2 bad usage or input,
+3 the suite is undecided about a mutant. If the reference does not pass the suite, the exit code is that of "conform".
 `;
+
+async function printSuiteTest(
+  file: string,
+  { seeds, out, blackBox, json }: Options,
+  console: CliConsole,
+): Promise<number> {
+  const result = await testSuite(file, { seeds, out, blackBox }, contextOf(console));
+  const stream = json === true ? 'err' : 'out';
+  console[stream](formatSuiteTest(result, layoutFor(console, stream)));
+  if (json === true) console.out(`${stringifySafely(suiteTestJson(result), 2)}\n`);
+  return result.code;
+}
 
 function testHistory(
   file: string,
@@ -187,7 +225,7 @@ function saveSurvivors({ tried }: MutationReport, out: string): Map<string, stri
 
 function testMutants(names: readonly string[], options: Options, console: CliConsole): number {
   const first = parseIntegerFlag('--seed', options.seed, 0);
-  const seeds = parseIntegerFlag('--seeds', options.seeds, 1);
+  const seeds = parseIntegerFlag('--seeds', options.seeds ?? DEFAULT_SEEDS, 1);
   const isJson = options.json === true;
   const print = isJson ? console.err : console.out;
   const layout = layoutFor(console, isJson ? 'err' : 'out');

@@ -7,7 +7,7 @@ export const selftestFeature: Feature = {
     {
       name: 'selftest',
       position: 150,
-      summary: 'test the checkers with mutants or mutated histories',
+      summary: 'test a suite or the checkers with planted bugs',
       load: async () => (await import('./command.js')).addSelftestCommand,
     },
   ],

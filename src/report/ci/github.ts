@@ -81,7 +81,7 @@ function listViolations(report: Report, { isExcused, requirements = [] }: SuiteF
       title: id,
       summary: `fail: ${violation.summary}`,
       report,
-      requirement: findOwnerOfRule(requirements, rule),
+      requirement: findOwnerOfRule(requirements, id),
       line: number === 1 ? report.line : undefined,
     };
   });

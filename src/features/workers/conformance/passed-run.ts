@@ -119,7 +119,7 @@ export const PASSED_RUN_SCHEMA = closedRecord(
           ),
         ),
       },
-      { declined: listOf(closedRecord({ requirement: TEXT, request: TEXT })) },
+      { declined: listOf(closedRecord({ requirement: TEXT, request: TEXT })), invariants: TEXTS },
     ),
   },
   { statistics: { type: 'object', required: ['operations', 'byOperation'] } },
