@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { SYSTEMS } from '../banks/registry.js';
 import type { System } from '../banks/system/system.js';
 import type { History } from '../history/history.js';
@@ -5,9 +7,17 @@ import { findSystem } from '../run/open-system.js';
 import { isSystemPath } from '../scenario/system-file/load.js';
 import { UsageError, unknownValueError } from './usage-error.js';
 
+/** Returns the system file that an argument names. A folder, such as a package, stands for its system.yaml. */
+export function findSystemFileArgument(argument: string): string | undefined {
+  if (Object.hasOwn(SYSTEMS, argument)) return undefined;
+  const inFolder = join(argument, 'system.yaml');
+  if (argument !== '' && existsSync(inFolder)) return inFolder;
+  return isSystemPath(argument) ? argument : undefined;
+}
+
 /** Returns the system that a command-line argument names: a built-in one or a system file. Throws UsageError. */
 export function resolveSystemArgument(nameOrPath: string): System {
-  const system = findSystem(nameOrPath);
+  const system = findSystem(findSystemFileArgument(nameOrPath) ?? nameOrPath);
   if (system !== undefined) return system;
   const hint = ' For your own system, give the path of its file, such as ./my-system.yaml.';
   throw unknownValueError('system', nameOrPath, Object.keys(SYSTEMS), hint);

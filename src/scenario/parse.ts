@@ -8,7 +8,7 @@ import { createScenarioDocument, type ScenarioDocument } from './document.js';
 import { fillPlaceholders } from './fill-placeholders.js';
 import { reportSchemaErrors } from './find-errors.js';
 import { migrateScenario } from './migrate.js';
-import type { CompleteRegistries, ScenarioRegistries } from './registries.js';
+import { type CompleteRegistries, type ScenarioRegistries, withOwnSystem } from './registries.js';
 import { resolveScenario } from './resolve/resolve.js';
 import type { Scenario } from './scenario.js';
 import { ScenarioError } from './scenario-error.js';
@@ -109,12 +109,7 @@ function withSystem(
   if (source === undefined) return registries;
   if (typeof source === 'function' && (typeof name !== 'string' || !isSystemPath(name))) return registries;
   const system = typeof source === 'function' ? source(name as string) : source;
-  const own = (system.checkers ?? []).map((checker) => [checker.name, { rules: checker.rules }]);
-  return {
-    ...registries,
-    systems: { [typeof name === 'string' ? name : system.name]: system },
-    checkers: { ...registries.checkers, ...Object.fromEntries(own) },
-  };
+  return withOwnSystem(registries, typeof name === 'string' ? name : system.name, system);
 }
 
 const MINIMAL_SCENARIO = 'a map with at least "scenario: TITLE", "system: SYSTEM" and a workload or steps';

@@ -22,3 +22,13 @@ export interface ScenarioRegistries {
 
 /** Registries with the defaults filled in. */
 export type CompleteRegistries = ScenarioRegistries & Required<Pick<ScenarioRegistries, 'systems' | 'faults'>>;
+
+/** Returns registries whose only system is the user's, under this name, and which have its checkers too. */
+export function withOwnSystem(registries: CompleteRegistries, name: string, system: System): CompleteRegistries {
+  const own = (system.checkers ?? []).map((checker) => [checker.name, { rules: checker.rules }]);
+  return {
+    ...registries,
+    systems: { [name]: system },
+    checkers: { ...registries.checkers, ...Object.fromEntries(own) },
+  };
+}

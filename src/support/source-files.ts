@@ -23,11 +23,14 @@ export function kindOfPath(path: string): 'file' | 'folder' | undefined {
   }
 }
 
-/** Returns a file and the local files that it imports, directly or not. By default, the nearest `tsconfig` applies. */
-export function findSources(main: string, tsconfig?: string): SourceFiles {
+/**
+ * Returns a file and the local files that it imports, directly or not. By default, the nearest `tsconfig` applies. The files in
+ * `skipped` are neither returned nor read.
+ */
+export function findSources(main: string, tsconfig?: string, skipped: readonly string[] = []): SourceFiles {
   // Python and Node.js resolve imports from the target of a symbolic link.
   const file = realpathSync(main);
-  return followImports([[basename(main), file]], dirname(file), tsconfig);
+  return followImports([[basename(main), file]], dirname(file), tsconfig, skipped);
 }
 
 /** Returns the local files that `python -m NAME` runs. */
@@ -47,9 +50,14 @@ export function findFolderSources(folder: string): SourceFiles {
 
 type NamedFile = [name: string, path: string];
 
-function followImports(first: readonly NamedFile[], home: string, tsconfig?: string): SourceFiles {
+function followImports(
+  first: readonly NamedFile[],
+  home: string,
+  tsconfig?: string,
+  skipped: readonly string[] = [],
+): SourceFiles {
   const sources: SourceFiles = new Map();
-  const seen = new Set<string>();
+  const seen = new Set(skipped.map((path) => realpathSync(path)));
   const pythonPath = new Set([home, ...listOwnPythonPath()]);
   const pending = [...first];
   let project: TypeScriptProject | undefined;

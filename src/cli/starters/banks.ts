@@ -84,7 +84,7 @@ const GO_MODULE = 'example.com/node';
  * Imports the shared packages from the folder's own module, if it already has one. The example for mutex-ledger uses the
  * NATS link, and the stdio package takes its place.
  */
-function rewriteGoImports(source: string, folder: string): string {
+export function rewriteGoImports(source: string, folder: string): string {
   const [, module = GO_MODULE] = /^module\s+"?([^\s"]+)/m.exec(readIfPresent(join(folder, 'go.mod'))) ?? [];
   return source
     .replace('"touchstone"', `"${GO_MODULE}/internal/stdio"`)

@@ -34,7 +34,8 @@ export const STARTER_LANGUAGES: Readonly<Record<string, Language>> = {
 
 /** Returns a node of a built-in system, with a scenario and a workflow. Throws UsageError. */
 export function createNodeStarter(system: string, language: string, folder: string): Starter {
-  if (!Object.hasOwn(SYSTEMS, system)) throw unknownValueError('system', system, Object.keys(SYSTEMS));
+  if (!Object.hasOwn(SYSTEMS, system))
+    throw unknownValueError('system', system, Object.keys(SYSTEMS), ' For your own system, give the path of its file.');
   if (!Object.hasOwn(STARTER_LANGUAGES, language))
     throw unknownValueError('language', language, Object.keys(STARTER_LANGUAGES));
   const { source, translate, setup, only } = STARTER_LANGUAGES[language]!;
@@ -52,7 +53,7 @@ export function createNodeStarter(system: string, language: string, folder: stri
   return {
     files: {
       'scenario.yaml': node.formatScenario(node.command),
-      [WORKFLOW_PATH]: workflowTemplate(setup, node.prepare, conform),
+      [WORKFLOW_PATH]: formatConformanceWorkflow(setup, node.prepare, conform),
       ...node.files,
     },
     listSteps: (invocation) => [
@@ -81,17 +82,27 @@ function rejectOtherSystem(folder: string, system: string): void {
   );
 }
 
-function workflowTemplate(setup: readonly string[], prepare: readonly string[], conform: string): string {
+/** `subfolder` is the place of the project in its repository, if that is not the root. */
+export function formatConformanceWorkflow(
+  setup: readonly string[],
+  prepare: readonly string[],
+  conform: string,
+  subfolder = '',
+): string {
+  // A plain YAML value ends at ": " or " #", which a path may contain.
+  const run = (command: string) => `run: ${/: | #/.test(command) ? JSON.stringify(command) : command}`;
+  const artifacts = ['verdicts.xml', 'runs'].map((path) => join(subfolder, path)).join('\n');
+  const defaults = subfolder === '' ? '' : `    defaults: {run: {working-directory: ${JSON.stringify(subfolder)}}}\n`;
   const steps = [
     ['uses: actions/checkout@v7'],
     ['uses: actions/setup-node@v7', 'with: {node-version: 26}'],
     ...(setup.length === 0 ? [] : [setup]),
     ['run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0 || true  # for the native simulator'],
     ['run: npm ci'],
-    ...prepare.map((command) => [`run: ${command}`]),
-    [`run: npx touchstone ${conform} --sim`],
-    [`run: npx touchstone ${conform} --junit verdicts.xml`],
-    ['uses: actions/upload-artifact@v7', 'if: always()', 'with: {name: verdicts, path: "verdicts.xml\\nruns"}'],
+    ...prepare.map((command) => [run(command)]),
+    [run(`npx touchstone ${conform} --sim`)],
+    [run(`npx touchstone ${conform} --junit verdicts.xml`)],
+    ['uses: actions/upload-artifact@v7', 'if: always()', `with: {name: verdicts, path: ${JSON.stringify(artifacts)}}`],
   ];
   const formatted = steps.map(([first, ...rest]) =>
     [`      - ${first}`, ...rest.map((line) => `        ${line}`)].join('\n'),
@@ -102,7 +113,7 @@ on: [push, pull_request]
 jobs:
   conformance:
     runs-on: ubuntu-26.04
-    steps:
+${defaults}    steps:
 ${formatted.join('\n')}
 `;
 }

@@ -1,5 +1,8 @@
 import { createHash } from 'node:crypto';
-import type { CompleteRegistries } from '../registries.js';
+import { SYSTEMS } from '../../banks/registry.js';
+import type { System } from '../../banks/system/system.js';
+import { FAULTS } from '../../run/faults/registry.js';
+import { type CompleteRegistries, type ScenarioRegistries, withOwnSystem } from '../registries.js';
 import { withShortForms } from '../short-forms/editor.js';
 import { editorSchema } from './scenario.js';
 
@@ -7,8 +10,17 @@ import { editorSchema } from './scenario.js';
 export function formatEditorSchema(registries: CompleteRegistries): string {
   const note =
     'Generated from src/scenario/schema and the registries by: UPDATE_GOLDEN=1 npx jest editor-schema && npm run lint';
-  const { $schema, ...rest } = shareRepeatedSchemas(withShortForms(editorSchema(registries)));
-  return `${JSON.stringify({ $schema, $comment: note, ...rest }, null, 2)}\n`;
+  return formatSchema(editorSchema(registries), note);
+}
+
+/** Returns the same for the scenarios of one system file, with its operations, settings and checkers. */
+export function formatSystemEditorSchema(system: System, registries: ScenarioRegistries, note: string): string {
+  const complete = withOwnSystem({ systems: SYSTEMS, faults: FAULTS, ...registries }, system.name, system);
+  return formatSchema(editorSchema(complete, system.name), note);
+}
+
+function formatSchema(schema: Schema, note: string): string {
+  return `${JSON.stringify({ $comment: note, ...shareRepeatedSchemas(withShortForms(schema)) }, null, 2)}\n`;
 }
 
 type Schema = Record<string, unknown>;

@@ -23,31 +23,31 @@ import { workloadSchema } from './workload.js';
 
 /**
  * Returns the scenario language as one JSON Schema, for editors. System-specific sections are selected by if/then on
- * `system`. Mutant names are not listed, because they change too often.
+ * `system`. Mutant names are not listed, because they change too often. With `own`, every path of a system file stands for that system.
  *
  * Error reporting relies on two conventions: alternatives are listed under `anyOf`, and an alternative that is a map is
  * identified by its first required key.
  */
-export function editorSchema(registries: CompleteRegistries): GrammarSchema {
-  const systems = Object.keys(registries.systems);
+export function editorSchema(registries: CompleteRegistries, own?: string): GrammarSchema {
+  const systems = own === undefined ? Object.keys(registries.systems) : [];
   const sectionsOf = (name: string | undefined): GrammarSchema => {
     const { nodes: _mutants, ...rest } = sections(registries, name);
     return rest;
   };
-  const known = { required: ['system'], properties: { system: { enum: systems } } };
+  const known = own === undefined ? { required: ['system'], properties: { system: { enum: systems } } } : false;
   return {
     $schema: 'http://json-schema.org/draft-07/schema#',
     title: 'Touchstone scenario',
     ...topLevelSchema(
       registries,
       { ...SYSTEM_DEPENDENT_KEYS, nodes: nodesSchema(undefined) },
-      { anyOf: [{ enum: systems }, SYSTEM_PATH] },
+      own === undefined ? { anyOf: [{ enum: systems }, SYSTEM_PATH] } : SYSTEM_PATH,
     ),
     allOf: [
       // biome-ignore lint/suspicious/noThenProperty: "then" is a JSON Schema keyword.
       ...systems.map((name) => ({ if: whenSystemIs(name), then: { properties: sectionsOf(name) } })),
       // biome-ignore lint/suspicious/noThenProperty: "then" is a JSON Schema keyword.
-      { if: { not: known }, then: { properties: sectionsOf(undefined) } },
+      { if: { not: known }, then: { properties: sectionsOf(own) } },
     ],
     $defs: definitions(registries),
   };
