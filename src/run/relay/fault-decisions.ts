@@ -13,6 +13,8 @@ import type { AttributedDecision } from './message-outcome.js';
 export interface KeyedFault extends PlannedFault {
   /** Seeds the fault's random choices. */
   key: string;
+  /** Faults see a message in this order, which is that in which the run got them. */
+  order: number;
   /** For a message fault in `faults`: when its `for` will have passed. It is 0 once the fault has hit a message. */
   endsAt?: number;
   /** How many decoded requests it has affected since it began. The history has no events for those. */

@@ -4,6 +4,7 @@ import { type FaultDecider, isLasting, type KeyedFault } from './fault-decisions
 import type { FaultRecorder } from './fault-recorder.js';
 import type { FaultTriggers } from './fault-triggers.js';
 import type { AttributedDecision } from './message-outcome.js';
+import { mergeFaults } from './trigger-index.js';
 
 /** Passes each message through the faults of a run. */
 export interface FaultFilter {
@@ -26,8 +27,10 @@ export interface RequestHolds {
 }
 
 interface FilterPorts extends Pick<FaultDecider, 'appliesTo' | 'decide'>, Pick<FaultRecorder, 'fired'> {
-  triggers: Pick<FaultTriggers, 'armed' | 'matchMessage' | 'fire' | 'onReply'>;
+  triggers: Pick<FaultTriggers, 'armed' | 'listenersFor' | 'matchMessage' | 'fire' | 'onReply'>;
   holds: RequestHolds | undefined;
+  /** Returns the keys of `active`, in order. */
+  listActive(): readonly KeyedFault[];
   isHealed(): boolean;
   /** Ending a fault releases messages and restarts nodes, which must wait until the current message is on its way. */
   endSoon(plan: KeyedFault): void;
@@ -40,11 +43,10 @@ function actsOnReply({ options }: KeyedFault): boolean {
   return (options as { replied?: true } | undefined)?.replied === true;
 }
 
-/** The caller changes `plans` and `active` during the run. `active` gives the options of each active fault. */
+/** The caller changes `active` during the run. It gives the options of each active fault. */
 export function createFaultFilter(
-  plans: readonly KeyedFault[],
   active: ReadonlyMap<KeyedFault, unknown>,
-  { appliesTo, decide, fired, triggers, holds, isHealed, endSoon }: FilterPorts,
+  { appliesTo, decide, fired, triggers, holds, listActive, isHealed, endSoon }: FilterPorts,
 ): FaultFilter {
   function fireOnce(plan: KeyedFault, when: MessagePattern, message: MessageInfo): AttributedDecision[] {
     const decisions = decide(plan, plan.options, message);
@@ -63,7 +65,7 @@ export function createFaultFilter(
     onSend(message) {
       const decisions: AttributedDecision[] = [];
       holds?.onSend(message);
-      for (const plan of plans) {
+      for (const plan of mergeFaults(listActive(), triggers.listenersFor(message))) {
         const when = isHealed() ? undefined : triggers.matchMessage(plan, message);
         if (when !== undefined) {
           if (!isLasting(plan) && plan.lasts === undefined && !triggers.armed.has(plan)) {

@@ -272,3 +272,60 @@ test.each([[undefined], [{ pause: 'n1' }]])(
     expect(trace).toContain('0ms resume n2');
   },
 );
+
+describe('a message is tested only against the faults that it can meet', () => {
+  const TRIGGERS: Record<string, (i: number) => PlannedFault['trigger']> = {
+    at: (i) => ({ at: i * 10e6 }),
+    nth: (i) => ({ when: { message: ping.type, nth: i + 1 } }),
+    since: (i) => ({ when: { message: ping.type, nth: 1, since: i * 10e6 } }),
+    step: () => ({ step: true }),
+    'another message': (i) => ({ when: { message: 'pong', from: `n${i}` } }),
+    'an event': (i) => ({ when: { event: 'enter', node: `n${i}` } }),
+  };
+
+  /** Sends one message for each fault, and counts how often the injector looks at a trigger. */
+  function measure(triggerOf: (i: number) => PlannedFault['trigger'], length: number) {
+    let lookups = 0;
+    const counting: ProxyHandler<PlannedFault['trigger']> = {
+      has(target, key) {
+        lookups++;
+        return key in target;
+      },
+    };
+    const faults = Array.from({ length }, (_, i) => ({
+      ...planned(new Proxy(triggerOf(i), counting), 'loss', 1, 5e6),
+      number: i + 1,
+    }));
+    const { injector, at, run } = setup(faults);
+    injector.start();
+    const hits: number[] = [];
+    for (let i = 0; i < length; i++)
+      at(i * 10 + 1, () => {
+        injector.step('begin', 'step' in triggerOf(i) ? i + 1 : 0);
+        hits.push(injector.onSend(ping).length);
+        injector.triggers.onDelivery(ping, 1, i);
+        injector.onReport('n1', 'leave');
+      });
+    run();
+    return { lookups, hits };
+  }
+
+  test.each(Object.entries(TRIGGERS))('%s', (name, triggerOf) => {
+    const small = measure(triggerOf, 30);
+    const large = measure(triggerOf, 300);
+    expect(large.lookups).toBeLessThanOrEqual(11 * small.lookups);
+    expect(large.hits).toEqual(Array(300).fill(name.startsWith('an') ? 0 : 1));
+  });
+});
+
+test('faults that share a count fire at their own matches, in the order of the scenario', () => {
+  const faults = [3, 1, 3, 2, 5].map((nth, i) => ({
+    ...planned({ when: { message: ping.type, nth } }, 'loss', 1),
+    number: i + 1,
+  }));
+  const { injector, trace, at, run } = setup(faults);
+  injector.start();
+  for (let ms = 1; ms <= 6; ms++) at(ms, () => injector.onSend(ping));
+  run();
+  expect(trace).toEqual(['1ms strike 2', '2ms strike 4', '3ms strike 1', '3ms strike 3', '5ms strike 5']);
+});

@@ -22,6 +22,7 @@ import { createFaultRecorder } from './fault-recorder.js';
 import { createFaultTriggers, type TriggerSources } from './fault-triggers.js';
 import type { RoleTracker } from './roles.js';
 import { type BeginSlowFault, createSlowFaults } from './slow-faults.js';
+import { withFault, withoutFault } from './trigger-index.js';
 
 /** The part of the system under test that faults reach without the relay, such as servers that talk over TCP. */
 export interface FaultSurface {
@@ -90,15 +91,23 @@ export function createFaultInjector(
   ports: FaultInjectorPorts,
 ): FaultInjector {
   const { surface = NO_FAULT_SURFACE } = ports;
-  const plans: KeyedFault[] = planned.map(withKey);
+  let faultCount = 0;
+  const withKey = (plan: PlannedFault, key = String(plan.stream ?? plan.number)): KeyedFault => ({
+    ...plan,
+    key,
+    order: faultCount++,
+  });
+  const plans = planned.map((plan) => withKey(plan));
+  /** The faults that a step may name. */
+  const byNumber = new Map(plans.map((plan) => [plan.number, plan]));
   /** The active faults, with their options as bound when they began. */
   const active = new Map<KeyedFault, unknown>();
+  let activeInOrder: readonly KeyedFault[] = [];
   const startCounts = new Map<KeyedFault, number>();
   /** Only the starts that found a target, which are those that a history shows. */
   const activationCounts = new Map<KeyedFault, number>();
   /** Faults that are due but wait for a node to hold their role. */
   const awaitingRole = new Set<KeyedFault>();
-  const added = new Set<KeyedFault>();
   const nodes = new Set(ports.targets.nodes);
   const { appliesTo, decide, randomFor } = createFaultDecider(seed, ports.targets, ports.services);
   const triggers = createFaultTriggers(plans, {
@@ -134,7 +143,7 @@ export function createFaultInjector(
     const fault = FAULTS[plan.fault]!;
     const count = (startCounts.get(plan) ?? 0) + 1;
     startCounts.set(plan, count);
-    armed.delete(plan);
+    triggers.disarm(plan);
     const context: FaultStartContext = {
       resolveNode: (name) => resolveNode(name, participants),
       candidatesOf: ports.roles.candidatesOf,
@@ -148,6 +157,7 @@ export function createFaultInjector(
     }
     awaitingRole.delete(plan);
     active.set(plan, options);
+    activeInOrder = withFault(activeInOrder, plan);
     recorder.begin(plan, options);
     const beginSlowly = surface.planSlowFault(fault, options);
     if (beginSlowly !== undefined) slowFaults.begin(plan, beginSlowly);
@@ -190,9 +200,7 @@ export function createFaultInjector(
       const { fault, options, lasts, entry } = generated;
       const number = planned.length + ++generatedCount;
       const trigger = { at: ports.now() };
-      const plan: KeyedFault = { number, fault, options, trigger, lasts, key: `${parent.key}.${count}.${nth}`, entry };
-      plans.push(plan);
-      begin(plan, false);
+      begin(withKey({ number, fault, options, trigger, lasts, entry }, `${parent.key}.${count}.${nth}`), false);
       scheduleGenerated(parent, generator, count, nth + 1, generated);
     });
   }
@@ -201,7 +209,8 @@ export function createFaultInjector(
     if (!active.has(plan)) return;
     const options = active.get(plan);
     active.delete(plan);
-    if (plan.entry !== undefined) plans.splice(plans.indexOf(plan), 1);
+    activeInOrder = withoutFault(activeInOrder, plan);
+    if (plan.entry !== undefined && byNumber.get(plan.number) === plan) byNumber.delete(plan.number);
     if (slowFaults.has(plan)) slowFaults.end(plan);
     else recorder.end(plan, plan.wireHits);
     plan.wireHits = undefined;
@@ -217,27 +226,15 @@ export function createFaultInjector(
     onAllOver = undefined;
   }
 
-  /** A long run may get thousands of faults, and each message is tested against all of `plans`. So those that are over are dropped. */
-  function addFault(plan: PlannedFault): void {
-    for (const old of added) {
-      if (!startCounts.has(old) || active.has(old) || awaitingRole.has(old) || slowFaults.has(old)) continue;
-      plans.splice(plans.indexOf(old), 1);
-      added.delete(old);
-    }
-    plans.push(withKey(plan));
-    // `end` drops a fault that has an entry.
-    if (plan.entry === undefined) added.add(plans.at(-1)!);
-  }
-
   function beginStep(plan: KeyedFault, aliases: NodeAliases): void {
     const { options, trigger, only, entry } = plan;
     Object.assign(plan, replaceAliases({ options, trigger, only, entry }, aliases));
-    if ('when' in trigger) armed.add(plan);
+    if ('when' in trigger) triggers.arm(plan);
     else begin(plan, false);
   }
 
   function cancel(plan: KeyedFault): void {
-    if (armed.delete(plan)) recorder.missed(plan, 'nothing matched its trigger');
+    if (triggers.disarm(plan)) recorder.missed(plan, 'nothing matched its trigger');
     else if (awaitingRole.delete(plan)) recorder.missed(plan);
     else if (postponed.has(plan)) {
       postponed.get(plan)!.cancel();
@@ -246,11 +243,12 @@ export function createFaultInjector(
     } else end(plan);
   }
 
-  const filter = createFaultFilter(plans, active, {
+  const filter = createFaultFilter(active, {
     appliesTo,
     decide,
     triggers,
     fired: recorder.fired,
+    listActive: () => activeInOrder,
     isHealed: () => isHealed,
     holds,
     endSoon,
@@ -282,9 +280,9 @@ export function createFaultInjector(
       for (const plan of [...awaitingRole, ...armed, ...postponed.keys()]) cancel(plan);
       for (const plan of [...active.keys()]) end(plan);
     },
-    addFault,
+    addFault: (plan) => void byNumber.set(plan.number, withKey(plan)),
     step(what, number, aliases = new Map()) {
-      const plan = plans.find((one) => one.number === number);
+      const plan = byNumber.get(number);
       if (plan === undefined) return;
       if (what === 'begin') beginStep(plan, aliases);
       else cancel(plan);
@@ -302,10 +300,6 @@ export function createFaultInjector(
     },
     triggers,
   };
-}
-
-function withKey(plan: PlannedFault): KeyedFault {
-  return { ...plan, key: String(plan.stream ?? plan.number) };
 }
 
 function actionsOf(plan: KeyedFault, options: unknown, when: 'begin' | 'end'): NodeAction[] {

@@ -5,7 +5,7 @@ import { createFaultDecider, type KeyedFault } from './fault-decisions.js';
 import { createFaultTriggers } from './fault-triggers.js';
 
 function setup(when: FaultCondition) {
-  const plan: KeyedFault = { number: 1, key: '1', fault: 'crash', options: {}, trigger: { when } };
+  const plan: KeyedFault = { number: 1, key: '1', order: 0, fault: 'crash', options: {}, trigger: { when } };
   const fired: object[] = [];
   const triggers = createFaultTriggers([plan], {
     ...createEventQueue(),

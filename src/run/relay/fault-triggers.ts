@@ -11,6 +11,7 @@ import {
 } from '../faults/fault.js';
 import type { FaultDecider, KeyedFault } from './fault-decisions.js';
 import { createPrintTriggers } from './print-triggers.js';
+import { createTriggerIndex, mergeFaults, TOPICS, type TriggerTopic } from './trigger-index.js';
 
 /** What nodes do that can trigger a fault, besides sending messages and reporting events. */
 export interface TriggerSources {
@@ -33,7 +34,12 @@ export interface FaultTriggers extends TriggerSources {
   /** Marks the end of an episode or of all faults, after which their triggers never fire. */
   stop(): void;
   /** Faults whose step has run, and which wait for a match of their `when`. */
-  readonly armed: Set<KeyedFault>;
+  readonly armed: ReadonlySet<KeyedFault>;
+  arm(plan: KeyedFault): void;
+  /** Returns whether the fault was armed. */
+  disarm(plan: KeyedFault): boolean;
+  /** Returns the faults that this message may trigger, in order. */
+  listenersFor(message: MessageInfo): readonly KeyedFault[];
   /** Faults that have been triggered, and wait for the `after` of their `when`. */
   readonly postponed: Map<KeyedFault, Timer>;
   /** Returns the fault's `when` if the message triggers it. The caller decides whether to `fire`. */
@@ -52,9 +58,10 @@ interface TriggerPorts extends Pick<FaultDecider, 'appliesTo'> {
   missed(plan: KeyedFault, why: string): void;
 }
 
-/** The caller adds faults to `plans` and removes them during the run. */
+/** A fault that is not among `plans` must be that of a step. */
 export function createFaultTriggers(plans: readonly KeyedFault[], ports: TriggerPorts): FaultTriggers {
-  const matchCounts = new Map<KeyedFault, number>();
+  const index = createTriggerIndex(plans);
+  const handledTypes = new Set(plans.map(handledTypeOf));
   /** The matches of each `following`, up to the one that it names. */
   const anchors = new Map<KeyedFault, { count: number; last: MessageInfo }>();
   const armed = new Set<KeyedFault>();
@@ -65,24 +72,34 @@ export function createFaultTriggers(plans: readonly KeyedFault[], ports: Trigger
   let startTime: number | undefined;
   let episode: Episode | undefined;
 
+  function listenersOf(topic: TriggerTopic): readonly KeyedFault[] {
+    if (startTime !== undefined) index.advanceTo(ports.now() - startTime);
+    return index.listenersOf(topic);
+  }
+
+  const listenersFor = ({ type }: MessageInfo) => mergeFaults(listenersOf(type), index.listenersOf(TOPICS.anyMessage));
+
+  function disarm(plan: KeyedFault): boolean {
+    if (armed.has(plan)) index.stopListening(plan);
+    return armed.delete(plan);
+  }
+
   /** Returns the pattern that would trigger the fault now. That of a step applies from that step until it has fired. */
   function pendingTrigger(plan: KeyedFault): FaultCondition | undefined {
     const { trigger } = plan;
     return 'at' in trigger || ('step' in trigger && !armed.has(plan)) ? undefined : trigger.when;
   }
 
-  function countMatch(plan: KeyedFault, { nth, since }: FaultCondition): boolean {
+  function countMatch(plan: KeyedFault, { since }: FaultCondition): boolean {
     if (since !== undefined && ports.now() < (startTime ?? Infinity) + since) return false;
     if (episode !== undefined && ((since ?? 0) < episode.from || (since ?? 0) >= episode.to)) return false;
-    const count = (matchCounts.get(plan) ?? 0) + 1;
-    matchCounts.set(plan, count);
-    return nth === undefined || nth === count;
+    return index.countMatch(plan);
   }
 
   function fire(plan: KeyedFault, { after }: FaultCondition, participants: TriggerParticipants): void {
     if (after === undefined) return ports.begin(plan, participants);
     if (ports.isActive(plan) || postponed.has(plan)) return;
-    armed.delete(plan);
+    disarm(plan);
     const timer = ports.schedule(ports.now() + after, () => {
       postponed.delete(plan);
       ports.begin(plan, participants);
@@ -126,7 +143,7 @@ export function createFaultTriggers(plans: readonly KeyedFault[], ports: Trigger
   }
 
   function onArrival(message: MessageInfo): void {
-    for (const plan of plans) {
+    for (const plan of listenersFor(message)) {
       const when = pendingTrigger(plan);
       if (when && isTrafficPattern(when) && awaitsArrival(plan, when, message) && matchesTraffic(plan, when, message))
         fire(plan, when, { sender: message.from, receiver: message.to });
@@ -137,7 +154,7 @@ export function createFaultTriggers(plans: readonly KeyedFault[], ports: Trigger
     onArrival,
     onReply(request) {
       const triggered: KeyedFault[] = [];
-      for (const plan of plans) {
+      for (const plan of listenersFor(request)) {
         const when = pendingTrigger(plan);
         if (!(when && 'replied' in when && matchesTraffic(plan, when, request))) continue;
         fire(plan, when, { sender: request.from, receiver: request.to });
@@ -146,6 +163,13 @@ export function createFaultTriggers(plans: readonly KeyedFault[], ports: Trigger
       return triggered;
     },
     armed,
+    arm(plan) {
+      armed.add(plan);
+      handledTypes.add(handledTypeOf(plan));
+      index.listen(plan);
+    },
+    disarm,
+    listenersFor,
     postponed,
     fire,
     start(next) {
@@ -164,16 +188,11 @@ export function createFaultTriggers(plans: readonly KeyedFault[], ports: Trigger
     },
     onDelivery(message, incarnation, delivery) {
       const { from, to, type, nth } = message;
-      for (const plan of plans) {
-        const when = 'when' in plan.trigger ? plan.trigger.when : undefined;
-        if (when === undefined) continue;
-        if ('handling' in when && when.handling === type)
-          handled.set(keyOfDelivery(to, incarnation, delivery), { from, to, type, nth });
-      }
+      if (handledTypes.has(type)) handled.set(keyOfDelivery(to, incarnation, delivery), { from, to, type, nth });
       onArrival(message);
     },
     onReport(node, kind) {
-      for (const plan of plans) {
+      for (const plan of listenersOf(kind)) {
         const when = pendingTrigger(plan);
         if (when !== undefined && matchesEvent(when, node, kind) && countMatch(plan, when))
           fire(plan, when, { sender: node });
@@ -181,7 +200,7 @@ export function createFaultTriggers(plans: readonly KeyedFault[], ports: Trigger
     },
     onDiskCall(node, call, incarnation, handling) {
       const cause = handled.size === 0 ? undefined : handled.get(keyOfDelivery(node, incarnation, handling));
-      for (const plan of plans) {
+      for (const plan of listenersOf(TOPICS.disk)) {
         const when = pendingTrigger(plan);
         const isMatch = when !== undefined && 'disk' in when && when.disk === call && (when.node ?? node) === node;
         if (!isMatch || (when.handling !== undefined && when.handling !== cause?.type)) continue;
@@ -192,7 +211,7 @@ export function createFaultTriggers(plans: readonly KeyedFault[], ports: Trigger
     onPrint(node, incarnation, text) {
       if (startTime === undefined) return;
       let lines: string[] | undefined;
-      for (const plan of plans) {
+      for (const plan of listenersOf(TOPICS.prints)) {
         const when = pendingTrigger(plan);
         if (when === undefined || !('prints' in when)) continue;
         lines ??= prints.split(`${node} ${incarnation}`, text);
@@ -203,13 +222,18 @@ export function createFaultTriggers(plans: readonly KeyedFault[], ports: Trigger
     },
     onStall(node) {
       if (startTime === undefined) return;
-      for (const plan of plans) {
+      for (const plan of listenersOf(TOPICS.stall)) {
         const when = pendingTrigger(plan);
         if (when !== undefined && 'stall' in when && (when.node ?? node) === node && countMatch(plan, when))
           fire(plan, when, { sender: node });
       }
     },
   };
+}
+
+function handledTypeOf({ trigger }: KeyedFault): string | undefined {
+  const when = 'when' in trigger ? trigger.when : undefined;
+  return when && 'handling' in when ? when.handling : undefined;
 }
 
 function keyOfDelivery(node: string, incarnation: number | undefined, delivery: number | undefined): string {
