@@ -91,7 +91,7 @@ function listHarmlessFaults(history: History): Set<number> {
 const MAX_PROMPT_LATENCY = 2e6;
 
 /** Such short delays do not explain a timeout of the default length. */
-function wereAllMessagesPrompt(history: History): boolean {
+const wereAllMessagesPrompt = oncePerHistory((history): boolean => {
   const { header, time, ref } = history;
   const hasOwnTimeout = Object(Object(header.scenario).limits).timeout !== undefined;
   if (header.host !== 'sim' || hasOwnTimeout || !traitsOf(header.spec).recordsPeerMessages) return false;
@@ -100,4 +100,4 @@ function wereAllMessagesPrompt(history: History): boolean {
     deliveries.length === rowsOfKind(history, 'relay', 'send').length &&
     deliveries.every((row) => time[row] - time[ref[row]] <= MAX_PROMPT_LATENCY)
   );
-}
+});

@@ -15,6 +15,7 @@ import { rowsOfKind } from './event-index.js';
 import { faultLookupOf, hasFaultOrLoss } from './fault-lookup.js';
 import { runMilestonesOf } from './incarnations.js';
 import { requestsByNodeOf } from './node-answers.js';
+import { oncePerHistory } from './once-per-history.js';
 import { operationClassesOf } from './operation-classes.js';
 import { clientOperationsOf, ENDED_INFO, ENDED_OK } from './operations.js';
 import { clientRepliesOf } from './replies.js';
@@ -59,7 +60,9 @@ export function listIgnoredByMembers(history: History): number[] {
   return [...requestsByNodeOf(history)].flatMap(([node, sent]) => {
     const served = sent.filter((i) => ending[i] === ENDED_OK);
     function isUndisturbed(i: number): boolean {
-      const last = served.findLast((one) => end[one] < invoke[i]);
+      let place = firstAbove(served, i) - 1;
+      while (place >= 0 && end[served[place]] >= invoke[i]) place--;
+      const last = served[place];
       if (last === undefined || isExplained(history, node, i)) return false;
       return !faultLookupOf(history)(areFaultsPassing ? invoke[last] : -1, end[i]) && !mayBeAftermath(history, node, i);
     }
@@ -110,10 +113,18 @@ function onlyDelays({ kind }: FaultInstance): boolean {
 /** A pause of another node loses nothing. It delays a reply, which is due once the pause has ended and the run has settled. */
 function isOnlyDelayed(history: History, node: string, until: number): boolean {
   if (runMilestonesOf(history).settled < 0 || rowsOfKind(history, 'relay', 'drop').length > 0) return false;
-  const faults = faultInstancesOf(history);
-  const isPaused = faults.some(({ begin, options }) => begin < until && [options.nodes].flat().includes(node));
-  return !isPaused && faults.every(({ kind }) => kind === 'pause');
+  const firstPauses = firstPausesOf(history);
+  return firstPauses !== undefined && !(firstPauses.get(node)! < until);
 }
+
+/** The event at which each node was first paused. Undefined if the run has other faults too. */
+const firstPausesOf = oncePerHistory((history) => {
+  const faults = faultInstancesOf(history);
+  if (faults.some(({ kind }) => kind !== 'pause')) return undefined;
+  return new Map(
+    faults.toReversed().flatMap(({ begin, options }) => [options.nodes].flat().map((node) => [node, begin])),
+  );
+});
 
 /** Leaves out each operation that began before the previous one had ended. */
 function listConsecutive(history: History, operations: readonly number[]): number[] {

@@ -192,10 +192,11 @@ function checkFinalReads(bank: MoneyContext, level: BankLevel | undefined): void
   if (!finalReads.some(({ isFull }) => isFull)) checkFinalTotal(bank);
   const { errors, isUndecided } = finalBankStateOf(history);
   if (isUndecided && !isLinearizable) bank.unjudged('balance', 'budget', TOO_MANY_DOUBTS);
-  for (const { read, summary } of errors) {
-    const blame = level === 'saga' ? blameRefund(history, read, summary) : undefined;
-    bank.violation('balance', ...(blame ?? [summary, callStep(read)]));
-  }
+  for (const { read, summary } of errors)
+    bank.lazyViolation(
+      'balance',
+      () => (level === 'saga' && blameRefund(history, read, summary)) || [summary, callStep(read)],
+    );
 }
 
 /** Names the failed saga whose lost or repeated refund explains a final balance, if there is just one. */

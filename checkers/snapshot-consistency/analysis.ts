@@ -13,7 +13,6 @@ import { nodesOmittingEvent, reportingNodes } from '../analysis/omitted-events.j
 import { clientOperationsOf } from '../analysis/operations.js';
 import { formatTransferTerms } from '../analysis/transfer-requests.js';
 import type { Diagnosis, FindingsBuilder } from '../core/findings.js';
-import type { ViolationStep } from '../core/verdict.js';
 import { snapshotNamesOf } from './names.js';
 
 /** The snapshots of a history and the transfers that they cut. An absent event is -1, and an unknown number is NaN. */
@@ -317,7 +316,7 @@ export function createSnapshotContext(
   const isMember = ({ from, to, channel }: ChannelState) =>
     from !== to && exists(channel) && (includesAllNodes || (members.includes(from) && members.includes(to)));
   const channelStates = snapshot.channelStates.filter(isMember);
-  const problems: { rule: string; summary: Diagnosis[0]; steps: ViolationStep[] }[] = [];
+  const problems: { rule: string; explain(): Diagnosis }[] = [];
   return {
     analysis,
     snapshot,
@@ -332,8 +331,9 @@ export function createSnapshotContext(
     isComplete: members.every(({ record }) => record !== undefined) && channelStates.every(({ closed }) => closed >= 0),
     /** Candidate violations. They count only if the run kept the algorithm's assumptions. */
     problems,
-    report: (rule: string, summary: Diagnosis[0], ...steps: ViolationStep[]) =>
-      void problems.push({ rule, summary, steps }),
+    report: (rule: string, ...diagnosis: Diagnosis) => void problems.push({ rule, explain: () => diagnosis }),
+    /** Like `report`, but calls `explain` only if the violation is listed. */
+    reportLazily: (rule: string, explain: () => Diagnosis) => void problems.push({ rule, explain }),
   };
 }
 

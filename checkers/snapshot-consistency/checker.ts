@@ -146,9 +146,9 @@ function checkSnapshot(analysis: SnapshotAnalysis, snapshot: ObservedSnapshot, f
 
   const { settled } = runMilestonesOf(history);
   const until = isComplete ? snapshot.last : settled < 0 ? history.length : settled;
-  for (const { rule, summary, steps } of problems) {
+  for (const { rule, explain } of problems) {
     const brokenAssumption = findBrokenAssumption(analysis, rule, until) ?? unclear;
-    if (brokenAssumption === undefined) findings.violation(rule, summary, ...steps);
+    if (brokenAssumption === undefined) findings.lazyViolation(rule, explain);
     else findings.unjudged(rule, 'precondition', brokenAssumption);
   }
 }

@@ -54,7 +54,7 @@ export function setAsideUncertainProblems(context: SnapshotContext): void {
   if (doubt === undefined) return;
   const uncertain = problems.filter(({ rule }) => MESSAGE_RULES.includes(rule));
   if (uncertain.length > 0) findings.unjudged(MESSAGE_RULES, 'ambiguous', doubt);
-  problems.splice(0, problems.length, ...problems.filter((problem) => !uncertain.includes(problem)));
+  problems.splice(0, problems.length, ...problems.filter((problem) => !MESSAGE_RULES.includes(problem.rule)));
 }
 
 const receivedTypesOf = oncePerHistory(

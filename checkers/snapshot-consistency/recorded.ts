@@ -45,7 +45,7 @@ function isAmbiguous({ to, delivered, consumed }: ChannelState): boolean {
 
 /** Rule `state`: a node must record the balance that results from its transfers up to that moment. */
 export function checkRecordedStates(context: SnapshotContext): void {
-  const { snapshot, findings, report } = context;
+  const { snapshot, findings, reportLazily } = context;
   const allExact = snapshot.parts.every(({ node }) => node.isExact);
   const ambiguous = allExact ? [] : snapshot.channelStates.filter(isAmbiguous);
   if (ambiguous.some(({ sent, delivered }) => sent >= 0 && delivered > sent))
@@ -69,18 +69,20 @@ export function checkRecordedStates(context: SnapshotContext): void {
     const field = ownFieldAt(context.analysis.history, record.row, 'balance');
     const recorded = Number.isNaN(record.balance) ? `no ${field}` : `${field} ${record.balance}`;
     const summary = `${node.name} recorded ${recorded} for snapshot ${snapshot.name}. Expected ${record.expected}, based on its transfers up to then.`;
-    const { why, steps } = findStateCause(context, part, record.balance - record.expected);
-    report(
-      'state',
-      nameLikelyCause(summary, why || undefined),
-      ...steps,
-      step(`${node.name} records ${recorded}`, record.row),
-    );
+    reportLazily('state', () => {
+      const { why, steps } = findStateCause(context, part, record.balance - record.expected);
+      return [
+        nameLikelyCause(summary, why || undefined),
+        ...steps,
+        step(`${node.name} records ${recorded}`, record.row),
+      ];
+    });
   }
 }
 
 /** How many transfers on each side of the cut are considered, per channel, as the cause of a wrong state. */
 const CAUSE_SEARCH_WINDOW = 64;
+const MAX_CITED_POSTINGS = 20;
 
 /**
  * Explains a recorded balance that is off by `difference`. Looks first for postings that the node's messages do not
@@ -99,7 +101,7 @@ function findStateCause(
     const more = unbacked.length === 1 ? '' : ` (and ${unbacked.length - 1} more like it)`;
     return {
       why: `it ${unbacked[0].summary}${more}`,
-      steps: unbacked.map(({ action, row }) => step(`${part.node.name} ${action}`, row)),
+      steps: unbacked.slice(0, MAX_CITED_POSTINGS).map(({ action, row }) => step(`${part.node.name} ${action}`, row)),
     };
   }
   let nearest = { distance: CAUSE_SEARCH_WINDOW, why: '', steps: [] as ViolationStep[] };

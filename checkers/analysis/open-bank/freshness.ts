@@ -88,7 +88,7 @@ export function checkBankFreshness(history: History, guarantee: FreshnessGuarant
     const proof =
       findStaleStamp(past, call) ?? (isConfirmed ? undefined : findMissingAmount(history, past, call, isRequired));
     if (proof !== undefined) {
-      findings.violation(rule, ...proof);
+      findings.lazyViolation(rule, proof);
       continue;
     }
     if (isConfirmed) continue;
@@ -129,12 +129,12 @@ function remember(past: Past, call: BankCall, cut = 0): void {
     if (change !== 0) past.sums.set(account, addToSum(past.sums.get(account) ?? EMPTY_SUM, change));
 }
 
-function findStaleStamp({ stamps }: Past, call: BankCall): Explanation | undefined {
+function findStaleStamp({ stamps }: Past, call: BankCall): (() => Explanation) | undefined {
   for (const [counter, value] of call.stamps) {
     const newest = stamps.get(counter);
     if (newest === undefined || newest.value <= value) continue;
     const [stale, known] = [value, newest.value].map((one) => formatStamps({ ...call, stamps: [[counter, one]] }));
-    return [
+    return () => [
       `${formatCallResult(call)}, as of ${stale}. That is stale: ${newest.call.client} had already seen ${known}.`,
       callStep(newest.call, true),
       callStep(call, true),
@@ -149,7 +149,7 @@ function findMissingAmount(
   past: Past,
   call: BankCall,
   has: (transfer: TransferCall) => boolean,
-): Explanation | undefined {
+): (() => Explanation) | undefined {
   const sums = accountSumsOf(history);
   const reasons = refuteLimits(call, (limit) => {
     const sum = past.sums.get(limit.account);
@@ -164,12 +164,14 @@ function findMissingAmount(
   const stale = reasons.find(({ isStale }) => isStale);
   if (stale === undefined) return undefined;
   const { account, expected } = stale;
-  const last = sums.acknowledged.list(account, call.invoke).findLast(has)!;
-  return [
-    `${formatCallResult(call, [account])}. With the ${openBankOf(history).noun}s that it must reflect, up to ${last.client}'s ${formatTransferCall(last)}, the balance of ${account} is ${expected}.`,
-    callStep(last),
-    callStep(call),
-  ];
+  return () => {
+    const last = sums.acknowledged.list(account, call.invoke).findLast(has)!;
+    return [
+      `${formatCallResult(call, [account])}. With the ${openBankOf(history).noun}s that it must reflect, up to ${last.client}'s ${formatTransferCall(last)}, the balance of ${account} is ${expected}.`,
+      callStep(last),
+      callStep(call),
+    ];
+  };
 }
 
 /** With more transfers than this, some subset of them gives nearly any balances. */
@@ -216,14 +218,14 @@ function createUnmatchedReporter(findings: FindingsBuilder, { after }: Freshness
       latest.is === 'read'
         ? `what ${latest.client} had read before`
         : `${latest.client}'s ${formatTransferCall(latest)}`;
-    if (claimsOneOrder(history)) {
-      const verdict =
-        matchStale(call).is === 'found'
-          ? `That is stale: the bank had such a state only before ${earlier}`
-          : `No state of the bank since ${earlier} explains that`;
-      const explain = (): Explanation => [`${formatCallResult(call)}. ${verdict}.`, callStep(latest), callStep(call)];
-      return findings.lazyViolation(rule, explain);
-    }
+    if (claimsOneOrder(history))
+      return findings.lazyViolation(rule, () => {
+        const verdict =
+          matchStale(call).is === 'found'
+            ? `That is stale: the bank had such a state only before ${earlier}`
+            : `No state of the bank since ${earlier} explains that`;
+        return [`${formatCallResult(call)}. ${verdict}.`, callStep(latest), callStep(call)];
+      });
     const omission = findOmission(call, isRequired);
     if (omission !== undefined) return findings.violation(rule, ...omission);
     // Replicas that accept transfers independently may hold any subset of them, so nothing is proved. But if every

@@ -141,12 +141,13 @@ function checkAnalysis(analysis: StoreAnalysis, guarantee: ClientGuarantee): Fin
     const [olderRead] = KNOWN_WRITES[guarantee].flatMap((how) => analysis.olderReads[how] ?? []);
     if (olderRead !== undefined) findings.qualify(`${explainer.describeOlderRead(olderRead)} ${UNPROVEN}`);
   }
-  for (const one of links.unwritten) {
-    const hasFailed = log.failedWrites.has(one.version);
-    if (log.isStartFree && !hasFailed) continue;
-    if (isCausal) findings.lazyViolation('unwritten-value', () => explainer.explainUnwritten(one));
-    else if (hasFailed) leaveToCausalOrder(explainer.explainUnwritten(one)[0]);
-  }
+  const hasFailed = ({ version }: (typeof links.unwritten)[number]) => log.failedWrites.has(version);
+  const firstFailed = links.unwritten.find(hasFailed);
+  if (isCausal) {
+    for (const one of links.unwritten)
+      if (!log.isStartFree || hasFailed(one))
+        findings.lazyViolation('unwritten-value', () => explainer.explainUnwritten(one));
+  } else if (firstFailed !== undefined) leaveToCausalOrder(explainer.explainUnwritten(firstFailed)[0]);
   if (unclear !== undefined) {
     const why = `${explainer.formatOwned(unclear.read)} (event ${log.end[links.owner[unclear.read]]}) ${UNCLEAR_READS[unclear.why]}`;
     findings.unjudged(rules.stale, 'ambiguous', why, 'unstated-assumption');

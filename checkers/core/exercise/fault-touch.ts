@@ -3,7 +3,7 @@ import { findFaultKind } from '../../../src/history/fault-kinds.js';
 import type { History } from '../../../src/history/history.js';
 import { readTrafficRoutes, TRAFFIC_PERIOD } from '../../../src/history/traffic-events.js';
 import { traitsOf } from '../../../src/history/traits.js';
-import { firstAbove } from '../../../src/support/numbers.js';
+import { findFirstIndex, firstAbove } from '../../../src/support/numbers.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
 import { nodeAt } from '../../analysis/incarnations.js';
 import { oncePerHistory } from '../../analysis/once-per-history.js';
@@ -24,9 +24,12 @@ export interface FaultInstance {
 
 /** Returns a test for whether a fault affected the system under test. One whose effect cannot be observed passes it. */
 export function createTouchTest(history: History): (instance: FaultInstance) => boolean {
-  const { ref } = history;
-
-  function occurs(v: EventSourceName, k: string, { begin, end }: FaultInstance, matches: (row: number) => boolean) {
+  function occurs(
+    v: EventSourceName,
+    k: string,
+    { begin, end }: Pick<FaultInstance, 'begin' | 'end'>,
+    matches: (row: number) => boolean,
+  ) {
     const rows = rowsOfKind(history, v, k);
     for (let i = firstAbove(rows, begin); i < rows.length && rows[i] < end; i++) if (matches(rows[i])) return true;
     return false;
@@ -47,14 +50,13 @@ export function createTouchTest(history: History): (instance: FaultInstance) => 
     if (needsUdp && only.message === 'tcp') return false;
     const members = [...header.nodes, ...(header.spec.members?.others ?? [])];
     const isTarget = (name = '', named?: string) => mayName(named, name, members, header.clients);
-    return rowsOfKind(history, 'run', 'traffic').some(
-      (row) =>
-        row > begin &&
-        (row < end || time[row] - TRAFFIC_PERIOD < time[end]) &&
-        readTrafficRoutes(history, row).some(
-          ({ from, to, datagrams = 0 }) =>
-            from !== to && (datagrams > 0 || !needsUdp) && isTarget(from, only.from) && isTarget(to, only.to),
-        ),
+    const lastEnd =
+      end < history.length ? findFirstIndex(history.length, (row) => time[row] - TRAFFIC_PERIOD >= time[end]) : end;
+    return occurs('run', 'traffic', { begin, end: lastEnd }, (row) =>
+      readTrafficRoutes(history, row).some(
+        ({ from, to, datagrams = 0 }) =>
+          from !== to && (datagrams > 0 || !needsUdp) && isTarget(from, only.from) && isTarget(to, only.to),
+      ),
     );
   }
 
@@ -65,7 +67,7 @@ export function createTouchTest(history: History): (instance: FaultInstance) => 
     if (findFaultKind(kind)?.losesRequests) return false;
     // A message in flight when a partition begins is held without a `hold` event, and is delivered after the end.
     if (kind === 'partition')
-      return occurs('relay', 'deliver', { ...instance, begin: end, end: history.length }, (row) => ref[row] < begin);
+      return earliestSendsOf(history)[firstAbove(rowsOfKind(history, 'relay', 'deliver'), end)] < begin;
     // The message that triggers a fault is recorded before the fault begins.
     if (isSendTrigger(entry.when)) return true;
     const only = entry.only as MessagePattern | undefined;
@@ -119,6 +121,13 @@ function mayName(named: unknown, node: string, nodes: readonly string[], clients
     nodes.includes(node) && (named === node || !(nodes.includes(named as string) || clients.includes(named as string)))
   );
 }
+
+/** For each delivery: the earliest `send` of it and all later deliveries. */
+const earliestSendsOf = oncePerHistory((history) => {
+  const sends = rowsOfKind(history, 'relay', 'deliver').map((row) => history.ref[row]);
+  for (let i = sends.length - 2; i >= 0; i--) sends[i] = Math.min(sends[i], sends[i + 1]);
+  return sends;
+});
 
 /** For each `send`: how many copies of the message were delivered or dropped. */
 const arrivalsOf = oncePerHistory((history) => {

@@ -27,7 +27,7 @@ export interface ScenarioFault {
 }
 
 /** Returns the faults of the recorded scenario, in the order of their numbers. */
-export function scenarioFaultsOf({ header }: History): ScenarioFault[] {
+export const scenarioFaultsOf = oncePerHistory(({ header }: History): readonly ScenarioFault[] => {
   const { faults, steps } = (header.scenario ?? {}) as { faults?: unknown; steps?: unknown };
   const listIn = (value: unknown): (Fields | null)[] => (Array.isArray(value) ? value : []);
   const withKind = (value: unknown) => {
@@ -38,7 +38,7 @@ export function scenarioFaultsOf({ header }: History): ScenarioFault[] {
     ...listIn(faults).map(withKind),
     ...listIn(steps).flatMap((step, i) => (step?.fault === undefined ? [] : { ...withKind(step.fault), step: i + 1 })),
   ];
-}
+});
 
 /** Returns the distinct kinds of event that trigger the scenario's faults. */
 export function listTriggerEvents(history: History): string[] {
@@ -54,13 +54,16 @@ export const faultImpactOf = oncePerHistory((history: History) => {
   const planned = scenarioFaultsOf(history);
   const instances = faultInstancesOf(history);
   const hasTouched = createTouchTest(history);
-  const generators = instances.filter(({ kind }) => isFaultGenerator(kind));
+  let generators: FaultInstance[] = [];
   const byFault = new Map<string, FaultExercise>();
   let firstEnd = -1;
   let lastEnd = -1;
   for (const instance of instances) {
     const { fault: number, kind, end } = instance;
-    if (isFaultGenerator(kind)) continue;
+    if (isFaultGenerator(kind)) {
+      generators = [...generators.filter((one) => one.end > instance.begin), instance];
+      continue;
+    }
     const isTouched = hasTouched(instance);
     const parents = number > planned.length ? generators.filter((one) => mayHaveGenerated(one, instance)) : [];
     for (const { fault } of parents.length > 0 ? parents : [instance]) {
@@ -73,8 +76,9 @@ export const faultImpactOf = oncePerHistory((history: History) => {
       [firstEnd, lastEnd] = [firstEnd < 0 ? end : Math.min(firstEnd, end), Math.max(lastEnd, end)];
   }
   const fired = [...byFault.values()];
+  const firedNumbers = new Set(fired.map(({ fault }) => fault));
   const never = planned.flatMap(({ kind }, i) =>
-    fired.some(({ fault }) => fault === i + 1) ? [] : { fault: i + 1, kind, fired: 0, touched: 0 },
+    firedNumbers.has(i + 1) ? [] : { fault: i + 1, kind, fired: 0, touched: 0 },
   );
   if (lastEnd >= 0) lastEnd = Math.max(lastEnd, rowsOfKind(history, 'run', 'start').findLast(isNodeEvent) ?? -1);
   return { faults: [...fired, ...never].sort((a, b) => a.fault - b.fault), firstEnd, lastEnd };

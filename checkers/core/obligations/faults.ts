@@ -12,6 +12,7 @@ import { didYouMean } from '../../../src/support/did-you-mean.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
 import { adviseOnUnfiredFaults, explainFutileFault, explainUnmatchedRequest } from '../../analysis/futile-faults.js';
 import { hasOccurred } from '../../analysis/observed-conditions.js';
+import { oncePerHistory } from '../../analysis/once-per-history.js';
 import { describeExitCause } from '../../more/protocol/exit-summary.js';
 import { hasMessageBetweenNodes } from '../exercise/fault-touch.js';
 import {
@@ -72,9 +73,9 @@ function isEditedWithoutDigest(history: History, faults: readonly FaultResult[])
 function requireKeptHits({ history, isSelection }: RunFacts, faults: readonly FaultResult[]): Obligation[] {
   const { kept, digest } = scenarioFieldsOf(history);
   if (kept === undefined || isSelection) return [];
-  const idle = [Object(kept).idle].flat();
+  const idle = new Set([Object(kept).idle].flat());
   return faults.flatMap(({ label, source, entry, hasFired, hasHit }, i) => {
-    const wasIdle = idle.includes(i + 1);
+    const wasIdle = idle.has(i + 1);
     if (wasIdle && (digest === undefined || entry.optional === true)) return [];
     const obligation = obligate('fault-effect', `${label} still hits`, source);
     const why = `${label} hit nothing, so this file no longer tests its failure. Update it or delete it`;
@@ -82,17 +83,22 @@ function requireKeptHits({ history, isSelection }: RunFacts, faults: readonly Fa
   });
 }
 
-function listFaultResults(history: History) {
+const listFaultResults = oncePerHistory((history: History) => {
   const planned = scenarioFaultsOf(history);
   const results = groupByKey(faultImpactOf(history).faults, ({ fault }) => fault);
+  const eventsByFault = (k: string) => groupByKey(rowsOfKind(history, 'fault', k), (row) => history.seq[row]);
+  const begins = eventsByFault('begin');
+  const misses = eventsByFault('missed');
+  const byKind = groupByKey(planned, ({ kind }) => kind);
   return planned.map(({ kind: plannedKind, entry, step }, i) => {
     const kinds = results.get(i + 1)!;
     const [{ kind, fired }] = kinds;
     const hasHit = kinds.some(({ touched }) => touched > 0);
-    const begin = hasHit ? undefined : rowsOfKind(history, 'fault', 'begin').find((row) => history.seq[row] === i + 1);
+    const begin = hasHit ? undefined : begins.get(i + 1)?.[0];
+    const details = { hasTwin: byKind.get(plannedKind)!.length > 1, lacksRole: fired === 0 && misses.has(i + 1) };
     return {
       label: `${step === undefined ? `fault ${i + 1}` : `step ${step}`} (${plannedKind})`,
-      name: hasHit ? '' : formatFault(history, planned, i + 1, fired > 0),
+      name: hasHit ? '' : formatFault(planned[i], i + 1, details),
       source: step === undefined ? `faults[${i}]` : `steps[${step - 1}]`,
       target: begin !== undefined && isOnProxy(history, begin) ? 'proxy' : findFaultKind(kind)?.target,
       hasFired: fired > 0,
@@ -103,7 +109,7 @@ function listFaultResults(history: History) {
       hasHit,
     };
   });
-}
+});
 
 /** Returns the faults that never fired and those that affected no message, each as `fault 2 (delay)`. */
 export function findIneffectiveFaults(history: History): { never: string[]; idle: string[] } {
@@ -117,12 +123,15 @@ export function findIneffectiveFaults(history: History): { never: string[]; idle
 const WAIVER = 'or add "optional: true" to it';
 
 function requireFiring(history: History, faults: readonly RequestedFault[]): Obligation[] {
+  const unfired = groupByKey(
+    faults.filter(({ hasFired }) => !hasFired),
+    ({ isRequired }) => isRequired,
+  );
+  const advice = unfired.has(true) ? `. ${adviseOnUnfiredFaults(history, unfired.get(true)!)}, ${WAIVER}` : '';
   return faults.map(({ label, name, source, hasFired, isRequired }) => {
     const obligation = obligate('fault', `${label} fires`, source, isRequired);
     if (hasFired) return obligation.met();
-    const unfired = faults.filter((one) => !one.hasFired && one.isRequired === isRequired);
-    const advice = isRequired ? `. ${adviseOnUnfiredFaults(history, unfired)}, ${WAIVER}` : '';
-    const why = `${nameFaults(unfired)} never fired${advice}`;
+    const why = `${nameFaults(unfired.get(isRequired)!)} never fired${isRequired ? advice : ''}`;
     return obligation.open(why, { group: `${name} never fired`, cause: 'chance' });
   });
 }
@@ -194,8 +203,9 @@ function requireSomeEffect({ history }: RunFacts, faults: readonly RequestedFaul
 function noteUndrawnFaults({ history, exercise, author }: RunFacts): Obligation[] {
   if (author !== 'user') return [];
   const { loss, duplicate } = Object(scenarioFieldsOf(history).network);
+  const results = groupByKey(exercise.faults, ({ fault }) => fault);
   const ofRandom = scenarioFaultsOf(history).flatMap(({ entry }, i) => {
-    const drawn = exercise.faults.flatMap(({ fault, kind, fired }) => (fault === i + 1 && fired > 0 ? kind : []));
+    const drawn = (results.get(i + 1) ?? []).flatMap(({ kind, fired }) => (fired > 0 ? kind : []));
     const kinds = drawn.length === 0 ? [] : Object.entries(Object(Object(entry.random).of));
     return kinds.flatMap(([kind, weight]) =>
       weight && findFaultKind(kind)
@@ -304,12 +314,13 @@ function nameFaults(faults: readonly FaultResult[]): string {
   return `${names.join(', ')}${more} of the scenario`;
 }
 
-function formatFault(history: History, planned: readonly ScenarioFault[], fault: number, hasFired: boolean): string {
-  const { kind, entry, step } = planned[fault - 1];
+function formatFault(
+  { kind, entry, step }: ScenarioFault,
+  fault: number,
+  { hasTwin, lacksRole }: Record<'hasTwin' | 'lacksRole', boolean>,
+): string {
   const name = kind === 'nemesis' ? `${entry.nemesis} nemesis` : kind;
   if (step !== undefined) return `step ${step} (${name})`;
-  const hasTwin = planned.filter((other) => other.kind === kind).length > 1;
-  const lacksRole = !hasFired && rowsOfKind(history, 'fault', 'missed').some((row) => history.seq[row] === fault);
   return `fault ${fault} (${name}${hasTwin ? formatTrigger(entry) : ''}${lacksRole ? ' aimed at a role that no node reported' : ''})`;
 }
 

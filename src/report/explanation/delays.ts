@@ -2,6 +2,7 @@ import { oncePerHistory } from '../../../checkers/analysis/once-per-history.js';
 import { isMessageTargeted, isSendTrigger } from '../../../checkers/core/exercise/fault-touch.js';
 import { faultInstancesOf } from '../../../checkers/core/exercise/faults.js';
 import type { History } from '../../history/history.js';
+import { findFirstIndex } from '../../support/numbers.js';
 import { findSendOutcome, kindNameAt } from './messages.js';
 
 /** The time that a fault kept a message in the network. */
@@ -12,8 +13,10 @@ export interface MessageDelay {
   isSelective: boolean;
 }
 
-const delayFaultsOf = oncePerHistory((history: History) =>
-  faultInstancesOf(history)
+/** They are sorted by `first`. `latestEnd` is the latest end of a fault and those before it. */
+const delayFaultsOf = oncePerHistory((history: History) => {
+  let latestEnd = -1;
+  return faultInstancesOf(history)
     .filter(({ kind }) => kind === 'delay' || kind === 'reorder')
     .map(({ begin, end, entry }) => {
       const { only, when } = (history.body(begin).entry ?? entry) as { only?: object; when?: object };
@@ -21,14 +24,21 @@ const delayFaultsOf = oncePerHistory((history: History) =>
       // The message that triggers a fault is recorded before the fault begins.
       const first = isTriggeredBySend ? history.kind.lastIndexOf(history.kindOf('relay', 'send'), begin) : begin;
       return { first, end, pattern: begin === end ? history.body(begin) : (only ?? undefined) };
-    }),
-);
+    })
+    .sort((a, b) => a.first - b.first)
+    .map((fault) => ({ ...fault, latestEnd: (latestEnd = Math.max(latestEnd, fault.end)) }));
+});
 
 /** Returns how a `delay` or `reorder` fault affected a message that arrived, or undefined if none did. */
 export function findDelay(history: History, send: number): MessageDelay | undefined {
-  const faults = delayFaultsOf(history).filter(
-    ({ first, end, pattern }) => first <= send && send < end && isMessageTargeted(history, send, pattern),
-  );
+  const all = delayFaultsOf(history);
+  const faults: typeof all = [];
+  for (
+    let i = findFirstIndex(all.length, (k) => all[k]!.latestEnd > send);
+    i < all.length && all[i]!.first <= send;
+    i++
+  )
+    if (send < all[i]!.end && isMessageTargeted(history, send, all[i]!.pattern)) faults.push(all[i]!);
   if (faults.length === 0) return undefined;
   const {
     arrivals: [arrival],
