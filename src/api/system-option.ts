@@ -5,6 +5,7 @@ import type { System } from '../banks/system/system.js';
 import { isBuiltInSystem, ownCheckersOf } from '../run/open-system.js';
 import { adoptFullSystem } from '../scenario/system-file/full-system.js';
 import { formatFieldPath, type SystemFileSource } from '../scenario/system-file/source.js';
+import { withSuggestion } from '../scenario/validate/field-error.js';
 import { createSchemaValidator } from '../scenario/validate/validator.js';
 
 /** A system as the library accepts it: a built-in name, the path of a system file, or an object. */
@@ -23,7 +24,8 @@ export function resolveSystemOption(given: SystemOption): System {
 /** Presents an object to the validator of system files. It has no lines, so errors name the field. */
 function objectSource(value: object): SystemFileSource {
   const problems: string[] = [];
-  const report: SystemFileSource['report'] = ({ path, message, expected, nearest }) => {
+  const report: SystemFileSource['report'] = (error) => {
+    const { path, message, expected, nearest } = withSuggestion(error);
     const hint =
       nearest !== undefined ? `; did you mean ${nearest}?` : expected !== undefined ? `; expected ${expected}` : '';
     problems.push(`  ${formatFieldPath(['system', ...path])}: ${message}${hint}`);

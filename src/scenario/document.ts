@@ -1,6 +1,7 @@
+import { groupByKey } from '../support/collections.js';
 import { firstAbove } from '../support/numbers.js';
-import { mergeRepeatedProblems, type ScenarioProblem } from './scenario-error.js';
-import type { FieldError, FieldPath, FractionAt } from './validate/field-error.js';
+import { keyOfProblem, mergeRepeatedProblems, type ScenarioProblem } from './scenario-error.js';
+import { type FieldError, type FieldPath, type FractionAt, withSuggestion } from './validate/field-error.js';
 import type { YamlMap, YamlNode } from './yaml/tree.js';
 
 /** A scenario file during validation: its values, their source positions, and the errors found so far. */
@@ -80,14 +81,23 @@ export function createScenarioDocument(file: string, text: string): EditableDocu
     },
     lineOf: (path) => firstAbove(lineStarts, offsetOf(root!, path, true)),
     problems(max) {
-      const all = listDistinctErrors([...repaired, ...found]).map(({ offset, fieldError }) => {
-        const { key: _key, correction: _correction, schema: _schema, ...details } = fieldError;
-        return { file, ...placeOf(offset), ...details };
+      const errors = listDistinctErrors([...repaired, ...found]);
+      const groups = [...groupByKey(errors, ({ fieldError }) => keyOfProblem(fieldError)).values()];
+      const shown = groups.slice(0, max).flatMap((group) => {
+        const {
+          key: _key,
+          correction: _correction,
+          schema: _schema,
+          ...details
+        } = withSuggestion(group[0]!.fieldError);
+        return group.map(({ offset }) => ({ offset, details }));
       });
-      const merged = mergeRepeatedProblems(all);
-      const reported = merged.slice(0, max).map((problem) => ({ ...problem, source: sourceOf(problem.line) }));
-      const message = `and ${merged.length - max} more errors`;
-      return merged.length > max ? [...reported, { file, line: 0, column: 0, message }] : reported;
+      const placed = shown
+        .sort((a, b) => a.offset - b.offset)
+        .map(({ offset, details }) => ({ file, ...placeOf(offset), ...details }));
+      const reported = mergeRepeatedProblems(placed).map((problem) => ({ ...problem, source: sourceOf(problem.line) }));
+      const message = `and ${groups.length - max} more errors`;
+      return groups.length > max ? [...reported, { file, line: 0, column: 0, message }] : reported;
     },
   };
 

@@ -34,9 +34,18 @@ export class ScenarioError extends UserError {
   }
 }
 
+/** Errors with the same key are one error that recurs. */
+export function keyOfProblem({
+  message,
+  expected,
+  nearest,
+}: Pick<ScenarioProblem, 'message' | 'expected' | 'nearest'>): string {
+  return JSON.stringify([message, expected, nearest]);
+}
+
 /** Shortens the problems of one file: an error that recurs is listed once, and so is advice that an error can do without. */
 export function mergeRepeatedProblems(problems: readonly ScenarioProblem[]): ScenarioProblem[] {
-  const groups = groupByKey(problems, ({ message, expected, nearest }) => JSON.stringify([message, expected, nearest]));
+  const groups = groupByKey(problems, keyOfProblem);
   const shown = new Set<string>();
   const isNew = (text: string) => !shown.has(text) && shown.add(text);
   const isNewHelp = (text: string) => ![...shown].some((earlier) => earlier.includes(text)) && isNew(text);
@@ -80,9 +89,10 @@ const WIDTH = 100;
 
 /** Returns the source line and a caret under the column. A long line is cut to the part around the column. */
 function excerpt(source: string, line: number, column: number): string[] {
-  const characters = [...source.replaceAll('\t', ' ')];
   const from = column > WIDTH - 20 ? column - WIDTH / 2 : 0;
-  const shown = characters.slice(from, from + WIDTH);
+  // One line can be the whole file, so it is split into code points only if those differ from its units.
+  const characters = /[\u{10000}-\u{10ffff}]/u.test(source) ? [...source] : source;
+  const shown = Array.from(characters.slice(from, from + WIDTH), (one) => (one === '\t' ? ' ' : one));
   if (from > 0) shown[0] = '…';
   if (from + WIDTH < characters.length) shown[shown.length - 1] = '…';
   const gutter = `  ${line} | `;

@@ -10,13 +10,12 @@ export function didYouMean(word: string, candidates: readonly string[]): string 
   let bestDistance = Math.floor(given.length / 3) + 1;
   for (const candidate of candidates) {
     const other = normalize(candidate);
-    if (candidate === word || (given !== other && withoutDigits(given) === withoutDigits(other))) continue;
     const isPrefix = given.length >= MIN_PREFIX_LENGTH && other.startsWith(given);
-    const cost = isPrefix ? 0 : editDistance(given, other);
-    if (cost < bestDistance) {
-      bestDistance = cost;
-      best = candidate;
-    }
+    const cost = isPrefix ? 0 : editDistance(given, other, bestDistance);
+    if (cost >= bestDistance || candidate === word) continue;
+    if (given !== other && withoutDigits(given) === withoutDigits(other)) continue;
+    bestDistance = cost;
+    best = candidate;
   }
   return best;
 }
@@ -33,10 +32,15 @@ function withoutDigits(word: string): string {
   return word.replace(/\d/g, '');
 }
 
-/** The optimal string alignment distance: insertions, deletions, substitutions and swaps of adjacent characters. */
-export function editDistance(a: string, b: string): number {
+/**
+ * The optimal string alignment distance: insertions, deletions, substitutions and swaps of adjacent characters. A distance above
+ * `limit` may be returned as `limit`.
+ */
+export function editDistance(a: string, b: string, limit = Infinity): number {
+  if (Math.abs(a.length - b.length) >= limit) return limit;
   let beforeLast: number[] = [];
-  let last = Array.from({ length: b.length + 1 }, (_, j) => j);
+  let last = [0];
+  for (let j = 1; j <= b.length; j++) last.push(j);
   for (let i = 1; i <= a.length; i++) {
     const row = [i];
     for (let j = 1; j <= b.length; j++) {
@@ -45,6 +49,7 @@ export function editDistance(a: string, b: string): number {
       const swapped = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
       if (swapped) row[j] = Math.min(row[j]!, beforeLast[j - 2]! + 1);
     }
+    if (row.every((distance) => distance >= limit)) return limit;
     beforeLast = last;
     last = row;
   }

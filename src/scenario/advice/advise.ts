@@ -1,7 +1,7 @@
 import { groupByKey } from '../../support/collections.js';
 import type { CompleteRegistries } from '../registries.js';
 import type { GrammarSchema } from '../schema/definitions.js';
-import type { FieldError } from '../validate/field-error.js';
+import { type FieldError, withSuggestion } from '../validate/field-error.js';
 import { adviseOnEntry, findEntryPath } from './entries.js';
 import type { Advice } from './repair.js';
 import { adviseOnSection } from './sections.js';
@@ -19,7 +19,9 @@ export function adviseOnErrors(
 ): Advice[] {
   const system = registries.systems[String(scenario.system)]!;
   const context = { scenario, system, registries, topics: listScenarioTopics(scenario, schema, system, registries) };
-  const groups = groupByKey(errors.slice(0, MAX_ADVISED_ERRORS), ({ path }) => findEntryPath(path)?.join('.'));
+  const groups = groupByKey(errors.slice(0, MAX_ADVISED_ERRORS).map(withSuggestion), ({ path }) =>
+    findEntryPath(path)?.join('.'),
+  );
   const advice = [...groups.values()].flatMap((group) => {
     const entry = findEntryPath(group[0]!.path);
     return entry ? adviseOnEntry(entry, group, context) : group.map((error) => adviseOnSection(error, context));

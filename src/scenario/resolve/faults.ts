@@ -36,10 +36,11 @@ export function resolveFaults(
     ...listIn(faults).map((_, i) => ['faults', i]),
     ...listIn(steps).flatMap((step, i) => (isFaultStep(step) ? [['steps', i, 'fault']] : [])),
   ];
+  const aliasesByStep = listAliasesBeforeSteps(listIn(steps));
   return paths.flatMap((path, i) => {
     if (!document.isValid(path)) return [];
     const entry = path.reduce((value: unknown, key) => (value as RawMap)[key], document.value) as RawMap;
-    const aliases = path[0] === 'steps' ? aliasesBefore(steps, path[1] as number) : [];
+    const aliases = path[0] === 'steps' ? aliasesByStep[path[1] as number]! : [];
     const planned = resolveFault(document, registry, { ...names, aliases }, entry, path);
     if (planned === undefined) return [];
     names.requests?.check(document, planned, registry[planned.fault]!.lasting, path);
@@ -75,10 +76,16 @@ export function isFaultStep(step: unknown): boolean {
   return typeof step === 'object' && step !== null && 'fault' in step;
 }
 
-/** Returns the aliases that the steps before `index` define. */
-function aliasesBefore(steps: unknown, index: number): string[] {
-  const earlier = (steps as (RawMap | null)[]).slice(0, index).filter((step) => step?.until !== undefined);
-  return earlier.flatMap((step) => [step!.as, step!.others].flat()).filter((name) => typeof name === 'string');
+/** Returns, for each step, the aliases that the steps before it define. */
+function listAliasesBeforeSteps(steps: unknown[]): (readonly string[])[] {
+  let aliases: readonly string[] = [];
+  return (steps as (RawMap | null)[]).map((step) => {
+    const before = aliases;
+    const defined =
+      step?.until === undefined ? [] : [step.as, step.others].flat().filter((name) => typeof name === 'string');
+    if (defined.length > 0) aliases = aliases.concat(defined);
+    return before;
+  });
 }
 
 function listIn(raw: unknown): unknown[] {
@@ -259,7 +266,7 @@ function resolveOptions(
       path: [...path, ...error.path],
       message,
       ...(name === 'restart' && traits?.hasOperator === false && { expected: RESTART_OF_NODES }),
-      ...(unknown && suggestionField(unknown.name, unknown.known)),
+      ...(unknown && { suggest: () => suggestionField(unknown.name, unknown.known) }),
     });
     return undefined;
   }

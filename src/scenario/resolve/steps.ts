@@ -7,6 +7,7 @@ import { parseDuration } from '../../hosts/node-api/duration.js';
 import type { Body } from '../../hosts/node-api/message.js';
 import { MIGRATION_FEATURE, type MigrationArguments } from '../../run/clients/migration.js';
 import { accountsInArguments } from '../../run/clients/operation.js';
+import { getOrCreate } from '../../support/collections.js';
 import { joinWithOr } from '../../support/format-text.js';
 import type { ScenarioDocument } from '../document.js';
 import type { AllowedOutcome, OperationStep, ProbeStep, Scenario, ScenarioStep, ValueRule } from '../scenario.js';
@@ -14,6 +15,7 @@ import { STEP_OUTCOMES } from '../schema/steps.js';
 import { MAX_SCENARIO_CLIENTS } from '../schema/workload.js';
 import type { SectionContext } from '../section.js';
 import type { FieldPath } from '../validate/field-error.js';
+import { describeChoices } from '../validate/phrases.js';
 import { unknownNameFields } from '../validate/unknown-name.js';
 import { resolveDuration } from './durations.js';
 import { isFaultStep } from './faults.js';
@@ -47,20 +49,33 @@ interface StepContext extends UntilContext {
   earlier: Set<string>;
   /** The names defined with `as` so far. */
   names: Set<string>;
-  /** The number of each fault that a step starts, keyed by step index and by its `as` name. */
-  faults: Map<number | string, number>;
+  /** The number of each fault that a step starts, by step index. */
+  faults: Map<number, number>;
+  /** The same by `as`, for the steps so far. */
+  namedFaults: Map<string, number>;
+  /** Whether an earlier step has an error. */
+  followsMistake: boolean;
 }
 
 /** Resolves the steps that passed schema validation. */
 export function resolveSteps(
   document: ScenarioDocument,
-  about: Omit<StepContext, 'document' | 'names' | 'faults' | 'aliases'>,
+  about: Omit<StepContext, 'document' | 'names' | 'faults' | 'namedFaults' | 'followsMistake' | 'aliases'>,
 ): { steps: Scenario['steps']; resolveRequest: SectionContext['resolveRequest'] } {
   const raw = Array.isArray(document.value.steps) ? document.value.steps : [];
-  const context: StepContext = { ...about, document, names: new Set(), faults: new Map(), aliases: new Map() };
+  const context: StepContext = {
+    ...about,
+    document,
+    names: new Set(),
+    faults: new Map(),
+    namedFaults: new Map(),
+    followsMistake: false,
+    aliases: new Map(),
+  };
   const listed = Array.isArray(document.value.faults) ? document.value.faults.length : 0;
   for (const [i, step] of raw.entries()) if (isFaultStep(step)) context.faults.set(i, listed + context.faults.size + 1);
   const steps = raw.flatMap((step, i) => {
+    context.followsMistake ||= i > 0 && !document.isValid(['steps', i - 1]);
     if (document.isValid(['steps', i])) return [resolveStep(context, step, ['steps', i])];
     checkInvalidStep(context, Object(step), ['steps', i]);
     return [];
@@ -127,20 +142,26 @@ function resolveFaultStep(context: StepContext, { as }: RawMap, path: FieldPath)
   const number = context.faults.get(path[1] as number)!;
   if (as === undefined) return number;
   registerName(context, String(as), path);
-  context.faults.set(String(as), number);
+  context.namedFaults.set(String(as), number);
   return number;
 }
 
-function resolveHealStep({ document, faults }: StepContext, name: string, path: FieldPath): number {
-  const number = faults.get(name);
+function resolveHealStep(
+  { document, namedFaults, followsMistake }: StepContext,
+  name: string,
+  path: FieldPath,
+): number {
+  const number = namedFaults.get(name);
   if (number !== undefined) return number;
-  const known = [...faults.keys()].filter((key) => typeof key === 'string');
+  const { size } = namedFaults;
   // A fault with a mistake has not registered its name.
-  const followsMistake = Array.from({ length: path[1] as number }).some((_, i) => !document.isValid(['steps', i]));
-  if (known.length === 0 && followsMistake) return 0;
+  if (size === 0 && followsMistake) return 0;
   const expected = 'the name of an earlier step {fault: ..., as: NAME}';
-  const unknown = known.length === 0 ? { message: `no earlier step starts a fault "${name}"`, expected } : undefined;
-  document.report({ path: [...path, 'heal'], ...(unknown ?? unknownNameFields('fault', name, known)) });
+  const error =
+    size === 0
+      ? { message: `no earlier step starts a fault "${name}"`, expected }
+      : unknownNameFields('fault', name, () => namedFaults.keys().take(size).toArray());
+  document.report({ path: [...path, 'heal'], ...error });
   return 0;
 }
 
@@ -230,9 +251,8 @@ function resolveRequest(
 
 /** The `at` of a fault is a time, so authors try that in a step too. */
 function describeUnknownReceiver(at: string, targets: readonly string[]) {
-  const unknown = unknownNameFields('node', at, targets);
-  if (parseDuration(at) === undefined) return unknown;
-  const expected = `${unknown.expected}. Steps run in order, and a step such as {wait: 10ms} lets time pass`;
+  if (parseDuration(at) === undefined) return unknownNameFields('node', at, targets);
+  const expected = `${describeChoices(targets, at)}. Steps run in order, and a step such as {wait: 10ms} lets time pass`;
   return { message: 'the "at" of a step is a node, not a time', expected };
 }
 
@@ -249,6 +269,9 @@ function checkHolder(
   const expected = `${joinWithOr(holders(account))}, or no "${path.at(-1)}"`;
   document.report({ path, message: `${node} does not hold account ${account}`, expected });
 }
+
+/** A bank may have 100,000 accounts, which every step looks up. */
+const nameSets = new WeakMap<readonly string[], ReadonlySet<string>>();
 
 /**
  * Returns the arguments with numeric account names converted to strings. Also checks what their schema cannot: that an
@@ -282,7 +305,7 @@ function resolveArguments(
     if (names === undefined || value === undefined || listReferences([value]).length > 0) continue;
     const checked = (one: unknown, ...place: number[]): string => {
       const word = String(one);
-      const isKnown = names.length === 0 || names.includes(word);
+      const isKnown = names.length === 0 || getOrCreate(nameSets, names, () => new Set(names)).has(word);
       if (isKnown) return word;
       const isSharded = noun === 'account' && Object.keys(groups).length > 1;
       const help = isSharded && {
@@ -329,7 +352,11 @@ function checkResult(
     if (results.includes(word)) continue;
     const unknown = unknownNameFields('result', word, results);
     const isOutcome = (STEP_OUTCOMES as readonly string[]).includes(word);
-    document.report({ path, ...unknown, ...(isOutcome && { expected: `${unknown.expected}; or expect: ${word}` }) });
+    document.report({
+      path,
+      ...unknown,
+      ...(isOutcome && { expected: `${describeChoices(results, word)}; or expect: ${word}` }),
+    });
   }
 }
 

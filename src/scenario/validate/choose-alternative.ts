@@ -58,7 +58,7 @@ function chooseWithoutTag(
         key: true,
         message,
         expected: describeChoices(tags, unexpected) + forms,
-        ...suggestionField(unexpected, valid),
+        suggest: () => suggestionField(unexpected, valid),
       },
     };
   }

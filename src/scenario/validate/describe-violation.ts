@@ -82,7 +82,7 @@ function unknownKey(key: string, schema: GrammarSchema, path: FieldPath): FieldE
     key: true,
     message: `unknown key ${quoteYamlValue(key)}`,
     expected: expected || 'no keys here',
-    ...suggestionField(key, valid),
+    suggest: () => suggestionField(key, valid),
   };
 }
 
@@ -113,7 +113,7 @@ function invalidEnumValue({ keyword, value: data, schema, path }: SchemaViolatio
     path,
     message,
     expected: describeChoices(words),
-    ...suggestionField(String(data), words),
+    suggest: () => suggestionField(String(data), words),
     ...(corrected !== undefined && { correction: corrected }),
   };
 }

@@ -9,6 +9,8 @@ export interface FieldError {
   message: string;
   expected?: string;
   nearest?: string;
+  /** Supplies `expected` and `nearest` where they are absent. It searches all valid names, so only errors that are shown call it. */
+  suggest?: () => Pick<FieldError, 'expected' | 'nearest'>;
   example?: string;
   /** Further lines that show how to correct the error. */
   help?: readonly string[];
@@ -16,6 +18,14 @@ export interface FieldError {
   schema?: GrammarSchema;
   /** The value that the author clearly intended. If set, it is used and the error is not reported. */
   correction?: unknown;
+}
+
+/** Replaces an error's `suggest` by its result. */
+export function withSuggestion<Fields extends Pick<FieldError, 'suggest' | 'expected' | 'nearest'>>({
+  suggest,
+  ...error
+}: Fields) {
+  return { ...suggest?.(), ...error };
 }
 
 /** Returns the source text of a whole number written as a float (`1.0`, `1e3`), which JSON Schema cannot detect. */

@@ -1,16 +1,19 @@
 import { didYouMean } from '../../support/did-you-mean.js';
+import type { FieldError } from './field-error.js';
 import { describeChoices, quoteYamlValue } from './phrases.js';
 
 /** Builds the error for an unknown name, with the valid names and a "did you mean" suggestion. */
 export function unknownNameFields(
   noun: string,
   word: string,
-  valid: readonly string[],
-): { message: string; expected: string; nearest?: string } {
+  valid: readonly string[] | (() => readonly string[]),
+): Required<Pick<FieldError, 'message' | 'suggest'>> {
   return {
     message: `there is no ${noun} ${quoteYamlValue(word)}`,
-    expected: describeChoices(valid, word),
-    ...suggestionField(word, valid),
+    suggest() {
+      const names = typeof valid === 'function' ? valid() : valid;
+      return { expected: describeChoices(names, word), ...suggestionField(word, names) };
+    },
   };
 }
 

@@ -1,12 +1,14 @@
 import * as fc from 'fast-check';
 import { createAjv } from '../../support/schema-fast-path.js';
 import type { FieldError, FieldPath } from './field-error.js';
+import { withSuggestion } from './field-error.js';
 import { createSchemaValidator } from './validator.js';
 
 /** Systems, faults and checkers may use any JSON Schema feature, so every kind of violation must produce an error. */
 function find(schema: object, value: unknown, fractions: Record<string, string> = {}): FieldError[] {
   return createSchemaValidator(schema as Record<string, unknown>)
     .find(value, (path: FieldPath) => fractions[path.join('.')])
+    .map(withSuggestion)
     .map(({ schema: _schema, ...error }) => error);
 }
 

@@ -49,11 +49,15 @@ export interface YamlEntry {
 const MAX_DEPTH = 32;
 /** The number of values that aliases may expand a short file to. Without aliases, every value takes a character. */
 const MAX_EXPANDED_SIZE = 100_000;
+/** The text that aliases may add to a file, in keys and values. */
+const MAX_ALIASED_MIB = 4;
 
 /** A list or map whose end the parser has not reached yet. */
 interface OpenContainer {
   node: YamlList | YamlMap;
   anchor: string | undefined;
+  /** The bytes of text before it, after expanding aliases. */
+  bytesBefore: number;
   /** In a map, the key whose value comes next. */
   key?: { text: string; start: number };
   /** Entries merged in with `<<`. The map's own keys take precedence. */
@@ -70,6 +74,14 @@ export function readYaml(text: string, report: ReportYamlError): YamlNode | unde
 
   const anchors = new Map<string, YamlNode | 'open'>();
   const open: OpenContainer[] = [];
+  /** The text that each anchor stands for. */
+  const anchoredBytes = new Map<YamlNode, number>();
+  const bytes = { all: 0, aliased: 0 };
+  const define = (anchor: string | undefined, node: YamlNode, size: number) => {
+    if (anchor === undefined) return;
+    anchors.set(anchor, node);
+    anchoredBytes.set(node, size);
+  };
   let root: YamlNode | undefined;
   let documents = 0;
   let place = 0;
@@ -89,13 +101,21 @@ export function readYaml(text: string, report: ReportYamlError): YamlNode | unde
       const closed = open.pop();
       if (closed === undefined) continue;
       done = close(closed);
-      if (closed.anchor !== undefined) anchors.set(closed.anchor, done);
+      define(closed.anchor, done, bytes.all - closed.bytesBefore);
     } else if (event.type === EVENT_ID.ALIAS) {
       done = resolveAlias(text.slice(event.anchorStart, event.anchorEnd), place, anchors, report);
+      const added = anchoredBytes.get(done) ?? 0;
+      bytes.all += added;
+      bytes.aliased += added;
+      if (bytes.aliased > MAX_ALIASED_MIB * 2 ** 20) {
+        report(place, `aliases add more than ${MAX_ALIASED_MIB} MiB of text to the file`, 'a smaller scenario');
+        return undefined;
+      }
     } else if (event.type === EVENT_ID.SCALAR) {
       done = scalar(text, event, place, report);
-      const anchor = anchorOf(text, event);
-      if (anchor !== undefined) anchors.set(anchor, done);
+      const size = Buffer.byteLength(done.text);
+      bytes.all += size;
+      define(anchorOf(text, event), done, size);
     } else {
       const node: YamlList | YamlMap =
         event.type === EVENT_ID.SEQUENCE
@@ -104,7 +124,7 @@ export function readYaml(text: string, report: ReportYamlError): YamlNode | unde
       const anchor = anchorOf(text, event);
       if (anchor !== undefined) anchors.set(anchor, 'open');
       rejectTag(text, event, place, report);
-      open.push({ node, anchor, merged: new Map() });
+      open.push({ node, anchor, bytesBefore: bytes.all, merged: new Map() });
       continue;
     }
     const parent = open[open.length - 1];
@@ -143,7 +163,7 @@ function addChild(parent: OpenContainer, child: YamlNode, text: string, report: 
   }
   if (node.kind === 'list') node.items.push(child);
   else if (isRestOfNumber(text, parent.key!, child)) {
-    const [number = ''] = /\d+,$/.exec(text.slice(0, parent.key!.start)) ?? [];
+    const [number = ''] = /\d+,$/.exec(text.slice(Math.max(0, parent.key!.start - 20), parent.key!.start)) ?? [];
     const written = `${number}${parent.key!.text}`;
     const message = `the comma in ${written} separates two entries`;
     const isThousands = /^[1-9]\d{0,2},\d{3}$/.test(written);

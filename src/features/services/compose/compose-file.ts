@@ -26,6 +26,7 @@ const SCHEMA = FAILSAFE_SCHEMA.withTags(nullCoreTag, mergeTag, ...COMPOSE_MERGE_
 
 /** Aliases of aliases multiply, so a short file can stand for more values than fit in memory. */
 const MAX_VALUES = 200_000;
+const MAX_TEXT_MIB = 16;
 const MAX_INDENTED_LINES = 100;
 const DEEP_INDENTATION = ' '.repeat(40);
 
@@ -184,8 +185,18 @@ function loadLeniently(text: string): unknown {
 
 function rejectHugeDocument(file: string, document: Fields): void {
   const values: unknown[] = [document];
+  let bytes = 0;
   for (const value of values) {
-    if (typeof value === 'object' && value !== null) for (const inner of Object.values(value)) values.push(inner);
+    if (typeof value === 'string') bytes += Buffer.byteLength(value);
+    else if (typeof value === 'object' && value !== null)
+      for (const [key, inner] of Object.entries(value)) {
+        bytes += Buffer.byteLength(key);
+        values.push(inner);
+      }
+    if (bytes > MAX_TEXT_MIB * 2 ** 20)
+      throw new UsageError(
+        `${file} has over ${MAX_TEXT_MIB} MiB of text once its aliases are expanded. Use fewer aliases.`,
+      );
     if (values.length > MAX_VALUES)
       throw new UsageError(`${file} has over ${MAX_VALUES} values once its aliases are expanded. Use fewer aliases.`);
   }
