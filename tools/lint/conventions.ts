@@ -195,6 +195,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@exodus': ['src/support/plain-text.ts', 'src/features/clusters/requests/http-body.ts'],
   'jest-circus': ['tools/jest'],
   'csv-stringify': ['src/report/ci/tables.ts'],
+  'markdown-it': ['src/support/markdown-spans.ts'],
   shlex: ['src/app/split-command.ts'],
   tinyqueue: ['checkers', 'src/hosts/sim/event-queue.ts'],
   '@babel': ['tools/lint/code-only.ts'],

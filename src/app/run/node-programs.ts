@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { System } from '../../banks/system/system.js';
 import { traitsOf } from '../../history/traits.js';
-import { isDefinedCommand } from '../../run/open-system.js';
+import { isDefinedCommand, isSystemCommand } from '../../run/open-system.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { ScenarioError, type ScenarioProblem } from '../../scenario/scenario-error.js';
 import { didYouMean } from '../../support/did-you-mean.js';
@@ -29,7 +29,7 @@ export function ensureProgramsRunnable(scenarios: readonly Scenario[], external:
       const { message, suggestion } = problem;
       if (run.where === undefined && isDefinedCommand(definition, run))
         throw new UsageError(
-          `the node of ${definition.file ?? definition.name} cannot be started: ${message}.${suggestion === undefined ? '' : ` Did you mean ${suggestion}?`}`,
+          `${isSystemCommand(definition, run) ? 'the node' : 'a mutant'} of ${definition.file ?? definition.name} cannot be started: ${message}.${suggestion === undefined ? '' : ` Did you mean ${suggestion}?`}`,
         );
       if (run.where === undefined) throw programFlagError('node', problem);
       const [line, column] = run.where.split(':').map(Number) as [number, number];

@@ -50,7 +50,8 @@ function splitWords(value: string | undefined): string[] | undefined {
   return value?.match(/[^\s,]+/g) ?? undefined;
 }
 
-function isMeantAsMark({ attributes }: MarkdownSpan): boolean {
+function isMeantAsMark({ attributes, state, text }: MarkdownSpan): boolean {
+  if (state === 'malformed') return LEVELS.some((level) => text.includes(level));
   const resemblesLevel = (word: string) => KEY_WORD_PATTERN.test(word) || didYouMean(word, LEVELS) !== undefined;
   const classes = splitWords(attributes.class) ?? [];
   return (
@@ -106,6 +107,7 @@ function checkAttributeNames(attributes: MarkdownSpan['attributes'], report: Rep
   for (const [name, value] of Object.entries(attributes)) {
     if (DATA_ATTRIBUTES.includes(name) && !/[^\s,]/.test(value))
       report({ message: `${name} is empty`, expected: name === 'data-untested' ? 'the reason' : 'a value' });
+    if (name === 'id' || name === 'class' || DATA_ATTRIBUTES.includes(name)) continue;
     const withPrefix = `data-${name}`;
     if (DATA_ATTRIBUTES.includes(withPrefix))
       report({ message: `there is no attribute "${name}"`, nearest: withPrefix });
@@ -124,7 +126,7 @@ function readLevel(attributes: MarkdownSpan['attributes'], report: Reporter): Re
   const classes = splitWords(attributes.class) ?? [];
   const levels = LEVELS.filter((level) => classes.includes(level));
   if (levels.length === 1) return levels[0];
-  const nearest = levels.length === 0 ? didYouMean(classes.join(' ').toLowerCase(), LEVELS) : undefined;
+  const nearest = levels.length === 0 ? didYouMean(classes.join(' '), LEVELS) : undefined;
   return void report({
     message: classes.length === 0 ? 'this mark has no class' : `"${classes.join(' ')}" is no level of a requirement`,
     expected: 'class="must" or class="should"',

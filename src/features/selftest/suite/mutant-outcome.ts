@@ -24,10 +24,9 @@ export interface MutantOutcome {
 
 /** `ofReference` is what the reference made of the requirement that the mutant breaks. */
 export function assessMutant(
-  name: string,
   ofReference: RequirementResult | undefined,
   { runs, search, summary, code, suiteReport }: ConformanceOutcome,
-): MutantOutcome {
+): Omit<MutantOutcome, 'name'> {
   const { requirements = [] } = summary;
   const reports = runs.map(({ report }) => report);
   const killer = [...reports, ...(search?.failures ?? [])].find(showsBug);
@@ -35,7 +34,6 @@ export function assessMutant(
     const leading = chooseRequirementToQuote(killer, requirements).requirement;
     const broken = requirements.filter(({ status, level }) => status === 'broken' && level === 'must');
     return {
-      name,
       status: 'killed',
       why: deriveReportOutcome(killer).summary,
       ...(reports.includes(killer) && { scenario: scenarioNameOf(killer.file!) }),
@@ -45,20 +43,19 @@ export function assessMutant(
   }
   const warned = requirements.find((one) => one.name === ofReference?.name && one.level === 'should' && one.failedIn);
   if (warned !== undefined && ofReference?.status === 'broken')
-    return { name, status: 'undecided', why: `the reference gives the same warning: ${ofReference.why}` };
+    return { status: 'undecided', why: `the reference gives the same warning: ${ofReference.why}` };
   if (warned !== undefined)
     return {
-      name,
       status: 'killed',
       why: warned.why!,
       scenario: warned.failedIn![0],
       violated: [],
       quoted: [warned.name],
     };
-  if (code === EXIT.asExpected) return { name, status: 'survived' };
+  if (code === EXIT.asExpected) return { status: 'survived' };
   const unpassed = reports.find(({ broken }) => broken) ?? suiteReport ?? reports.find(({ asExpected }) => !asExpected);
   const why = unpassed?.broken ?? (unpassed && deriveReportOutcome(unpassed).summary) ?? search?.passes.why;
-  return { name, status: 'undecided', why: why ?? 'the suite did not run to its end' };
+  return { status: 'undecided', why: why ?? 'the suite did not run to its end' };
 }
 
 /** A program that cannot even start fails every suite, so a run that broke shows nothing about this one. */

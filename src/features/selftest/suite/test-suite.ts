@@ -113,14 +113,20 @@ async function testMutant(
 ): Promise<MutantOutcome | undefined> {
   const requirement = reference.summary.requirements?.find((one) => one.name === mutant.breaks);
   const hasOwnScenarios = requirement?.status === 'passed' && requirement.scenarios.length > 0;
-  let assessed: MutantOutcome | undefined;
-  for (const flags of hasOwnScenarios ? [{ only: [requirement.name] }, {}] : [{}]) {
+  const names = { name, ...(mutant.breaks !== undefined && { breaks: mutant.breaks }) };
+  async function tryScenarios(flags: object): Promise<MutantOutcome | undefined> {
     const outcome = await run(flags);
-    if (outcome.code === EXIT.interrupted) return undefined;
-    assessed = assessMutant(name, requirement, outcome);
-    if (assessed.status === 'killed') break;
+    return outcome.code === EXIT.interrupted ? undefined : { ...names, ...assessMutant(requirement, outcome) };
   }
-  return assessed && { ...assessed, ...(mutant.breaks !== undefined && { breaks: mutant.breaks }) };
+  try {
+    if (!hasOwnScenarios) return await tryScenarios({});
+    const first = await tryScenarios({ only: [requirement.name] });
+    return first === undefined || first.status === 'killed' ? first : await tryScenarios({});
+  } catch (error) {
+    // The same request has worked for the reference, so the mutant's program is at fault.
+    if (!(error instanceof UsageError || error instanceof NotSimulableError)) throw error;
+    return { ...names, status: 'undecided', why: error.message };
+  }
 }
 
 /** Names the tested program in each line of progress, and shows a notice only if `shown` does not have it yet. */
