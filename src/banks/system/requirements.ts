@@ -5,6 +5,7 @@
 
 import { ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import type { Requirement } from '../../history/requirement.js';
+import { traitsOf } from '../../history/traits.js';
 import { getOrCreate } from '../../support/collections.js';
 import { type Mark, parseMarks } from './marks.js';
 import { readSpecFile } from './spec-file.js';
@@ -43,7 +44,7 @@ export function isOfNodeProtocol({ link }: Requirement): boolean {
 function listInherited({ specifications, file, outside, spec }: SpecifiedSystem): Requirement[] {
   if (file === undefined) return listBankRequirements(specifications);
   // Servers know nothing of the node protocol. Only their adapters do, which are not under test.
-  if (spec.members !== undefined || outside !== undefined) return [];
+  if (!traitsOf(spec).recordsTestedProcesses || outside !== undefined) return [];
   if (specifications !== undefined) return listBankRequirements(specifications);
   return readMarks(NODE_PROTOCOL).flatMap(({ requirement, systems }) =>
     systems === undefined && requirement.whyUntested === undefined ? requirement : [],

@@ -50,12 +50,12 @@ export interface SystemDocument extends Pick<SystemSpec, (typeof SPEC_SECTIONS)[
   checks?: (string | Record<string, Fields> | CustomChecker | AnyRules)[];
   scenarios?: string;
   specification?: string;
-  mutants?: Record<string, MutantDefinition>;
+  mutants?: Record<string, MutantEntry>;
   /** @internal No file has this key. A section sets it if the nodes are servers, which know nothing of Touchstone's protocol. */
   servers?: { printed: PrintedEvent[] };
 }
 
-export interface MutantDefinition extends Pick<SystemDocument, 'description' | 'config' | 'node'> {
+export interface MutantEntry extends Pick<SystemDocument, 'description' | 'config' | 'node'> {
   breaks?: string;
 }
 

@@ -1,10 +1,11 @@
 import { dirname } from 'node:path';
 import { requirementsOf } from '../../banks/system/requirements.js';
 import type { Mutant, System } from '../../banks/system/system.js';
+import { traitsOf } from '../../history/traits.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 import { unknownNameFields } from '../validate/unknown-name.js';
 import { resolveNodeCommand } from './compile.js';
-import type { MutantDefinition, SystemDocument } from './definition.js';
+import type { MutantEntry, SystemDocument } from './definition.js';
 import type { SystemFileSource } from './source.js';
 
 /** The checks read these settings too, so a mutant that changed one would be held to another standard. */
@@ -21,7 +22,7 @@ export function compileMutants(source: SystemFileSource, document: SystemDocumen
   return { ...inherited, ...Object.fromEntries(own) };
 }
 
-function toMutant({ description, config, node, breaks }: MutantDefinition, system: System, folder: string): Mutant {
+function toMutant({ description, config, node, breaks }: MutantEntry, system: System, folder: string): Mutant {
   const settings = Object.entries(config ?? {}).map(([key, value]) => `${key}=${JSON.stringify(value)}`);
   return {
     bug: description ?? [...(node?.command ?? []), ...settings].join(' '),
@@ -33,13 +34,13 @@ function toMutant({ description, config, node, breaks }: MutantDefinition, syste
   };
 }
 
-function checkChange(source: SystemFileSource, name: string, { config, node }: MutantDefinition, system: System): void {
+function checkChange(source: SystemFileSource, name: string, { config, node }: MutantEntry, system: System): void {
   const path = ['mutants', name];
   const reject = (message: string, expected: string, ...keys: string[]) =>
     source.report({ path: [...path, ...keys], key: true, message, expected });
   if (config === undefined && node === undefined)
     reject(`the mutant ${name} changes nothing`, '"config" with a setting that turns its bug on, or "node"');
-  else if (node !== undefined && system.spec.members !== undefined)
+  else if (node !== undefined && !traitsOf(system.spec).recordsTestedProcesses)
     reject('a system with members has no node', '"config", with {config.KEY} in the command of a member', 'node');
   else if ((node ?? system.node ?? system.program) === undefined)
     reject(`the mutant ${name} has no program to run`, '"node" at the top level, or in this mutant');
@@ -58,7 +59,7 @@ function checkChange(source: SystemFileSource, name: string, { config, node }: M
   }
 }
 
-function checkBreaks(source: SystemFileSource, name: string, { breaks }: MutantDefinition, system: System): void {
+function checkBreaks(source: SystemFileSource, name: string, { breaks }: MutantEntry, system: System): void {
   if (breaks === undefined && system.ownRequirements === undefined) return;
   const known = requirementsOf({ ...system, file: source.file }).map((one) => one.name);
   const path = ['mutants', name];

@@ -5,6 +5,7 @@ import { escapeTerminal } from '../../../report/escape.js';
 import { type TextLayout, wrapText } from '../../../report/terminal/layout.js';
 import { alignColumns } from '../../../support/display-width.js';
 import { joinWithAnd } from '../../../support/format-text.js';
+import { splitMessageLines } from '../../../support/plain-text.js';
 import { pluralize } from '../../../support/pluralize.js';
 import type { RequirementGap } from './gaps.js';
 import type { MutantOutcome } from './mutant-outcome.js';
@@ -98,7 +99,7 @@ function adviseOnSurvivor({ name, breaks, status, why }: MutantOutcome, { format
   const text =
     status === 'survived'
       ? `${name} passes the suite. Add a scenario that triggers its bug, and give the step that shows it ${step}. If there is one, check that the node turns the bug on.`
-      : `${name} neither passes nor fails the suite: ${why!.split('\n')[0]}`;
+      : `${name} neither passes nor fails the suite: ${splitMessageLines(why!).join(' ')}`;
   return { text, command: formatCommand(name) };
 }
 

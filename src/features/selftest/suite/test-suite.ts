@@ -15,6 +15,7 @@ import type { Mutant, System } from '../../../banks/system/system.js';
 import { type ConformanceOutcome, testConformance } from '../../../conform/test-conformance.js';
 import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
 import { addIfAbsent } from '../../../support/collections.js';
+import { splitMessageLines } from '../../../support/plain-text.js';
 import { listRequirementGaps, type RequirementGap } from './gaps.js';
 import { assessMutant, type MutantOutcome } from './mutant-outcome.js';
 
@@ -87,7 +88,9 @@ function listOwnMutants({ mutants }: System): [string, Mutant][] {
 /** Runs the suite in the simulator, or in real time if the simulator refuses the reference. */
 async function testReference({ outside }: System, conform: Conform, context: AppContext): Promise<ConformanceOutcome> {
   const inRealTime = (why: string) => {
-    context.onNotice(`Note: the suite runs in real time, because the simulator refused the reference: ${why}`);
+    context.onNotice(
+      `Note: the suite runs in real time, because the simulator refused the reference: ${splitMessageLines(why)[0]}`,
+    );
     return conform('reference', { failFast: true });
   };
   if (outside !== undefined) return conform('reference', { failFast: true });
@@ -98,10 +101,10 @@ async function testReference({ outside }: System, conform: Conform, context: App
     const isRefusal =
       error instanceof UnsupportedHostError || (error instanceof NotSimulableError && error.runsInRealTime);
     if (!isRefusal) throw error;
-    return inRealTime(error.message.split('\n')[0]);
+    return inRealTime(error.message);
   }
   const refusal = outcome.stopReason === 'not-simulable' && outcome.runs.find(({ report }) => report.broken);
-  return refusal ? inRealTime(refusal.report.broken!.split('\n')[0]) : outcome;
+  return refusal ? inRealTime(refusal.report.broken!) : outcome;
 }
 
 /** The scenarios of the mutant's requirement are the likeliest to kill it, so they run first. Returns undefined after an interrupt. */
