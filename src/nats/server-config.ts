@@ -1,5 +1,6 @@
 import { type BrokerPlan, incarnationPermissions, incarnationUser } from './broker.js';
 import type { NatsCredentials } from './client.js';
+import { DEFAULT_BROKER_OPTIONS } from './embedded-broker/options.js';
 import { createJoinUsers, type JoinUsers } from './join-users.js';
 import { LOOPBACK_ADDRESS } from './listen-address.js';
 
@@ -54,13 +55,17 @@ export function formatServerConfig(plan: BrokerPlan, users: ServerUsers, folder:
   const probe = { ...users.probe, permissions: { publish: { deny: ['>'] }, subscribe: { deny: ['>'] } } };
   const joining = [...users.join.values()].flatMap(({ ticket, session }) => [ticket, session]);
   const { host, port } = plan.external?.listen ?? LOOPBACK_ADDRESS;
+  const { maxPayload, maxControlLine, maxSubscriptions, authTimeout } = DEFAULT_BROKER_OPTIONS;
   const config = {
     host,
     port: port === 0 ? -1 : port,
     ports_file_dir: folder,
-    max_payload: 8 * 1024 * 1024,
+    max_payload: maxPayload,
+    max_control_line: maxControlLine,
+    // This one limit covers the harness too, which the embedded broker exempts.
     max_pending: 256 * 1024 * 1024,
-    max_subscriptions: 10_000,
+    max_subscriptions: maxSubscriptions,
+    authorization: { timeout: authTimeout / 1000 },
     // Long enough that a paused node is not disconnected.
     write_deadline: '60s',
     accounts: {

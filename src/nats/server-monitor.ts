@@ -57,7 +57,9 @@ function parseViolation(line: string): PermissionViolation | undefined {
   if (match === null) return undefined;
   const [, connection, operation, rest] = match as unknown as [string, string, string, string];
   const subject = /\bSubject "([^"]*)"/.exec(rest)?.[1];
-  const target = subject === undefined ? 'to a forbidden subject' : `to "${subject}"`;
+  const reply = /\bReply "([^"]*)"/.exec(rest)?.[1];
+  const otherTarget = reply === undefined ? 'to a forbidden subject' : `with the reserved reply subject "${reply}"`;
+  const target = subject === undefined ? otherTarget : `to "${subject}"`;
   const clientError: PermissionViolation['clientError'] =
     operation === 'Publish'
       ? { kind: 'publish-refused', detail: `tried to publish ${target}` }

@@ -1,10 +1,17 @@
 import type { BrokerClientError } from '../client-error.js';
 import type { BrokerUser } from './options.js';
 import { createNatsParser } from './parser.js';
-import { isSubjectAllowed, needsDenyFilter } from './permissions.js';
+import {
+  isPublicationAllowed,
+  isSubjectAllowed,
+  needsDenyFilter,
+  RESERVED_QUEUE,
+  RESERVED_REPLY,
+} from './permissions.js';
 import {
   type CloseReason,
   formatPublishViolation,
+  formatReplyViolation,
   formatSubscribeViolation,
   INVALID_PUBLISH_SUBJECT,
   INVALID_SUBJECT,
@@ -70,11 +77,15 @@ export function serveClientCommands(
         reportError('publish-refused', `tried to publish to "${toUtf8(subject)}"`, subject);
         return;
       }
+      if (reply !== '' && RESERVED_REPLY.test(reply)) {
+        respond(formatReplyViolation(reply));
+        return reportError('publish-refused', `tried to publish with the reserved reply subject "${toUtf8(reply)}"`);
+      }
       acknowledge();
       router.publish(session, { subject, reply, chunk, start, headerSize, size });
     },
     subscribe(subject, queue, sid) {
-      if (!isSubjectAllowed(client.user?.subscribe, subject)) {
+      if (queue === RESERVED_QUEUE || !isSubjectAllowed(client.user?.subscribe, subject)) {
         respond(formatSubscribeViolation(subject, queue));
         reportError('subscribe-refused', `tried to subscribe to "${toUtf8(subject)}"`, subject);
         return;
@@ -121,7 +132,7 @@ export function serveClientCommands(
     if (client.user?.publish === undefined) return true;
     let isAllowed = publishable.get(subject);
     if (isAllowed === undefined) {
-      isAllowed = isSubjectAllowed(client.user.publish, subject);
+      isAllowed = isPublicationAllowed(client.user.publish, subject);
       if (publishable.size >= 1000) publishable.clear();
       publishable.set(subject, isAllowed);
     }

@@ -54,7 +54,7 @@ const P_VERBS: Readonly<Record<string, Verb>> = { U: 'PUB', I: 'PING', O: 'PONG'
  *
  * It is more lenient about input that no client library sends: a second CR before the LF counts as whitespace, leading
  * zeros in a size are dropped, and the contents of a client's INFO are ignored. There are no gateways, so subjects that
- * start with _GR_ or _R_ are not special.
+ * start with _GR_ are not special.
  */
 export function createNatsParser(limits: NatsParserLimits, handlers: NatsCommandHandlers): NatsParser {
   let stopped = false;

@@ -31,6 +31,8 @@ export const NO_RESPONDERS = Buffer.from('NATS/1.0 503\r\n\r\n\r\n', 'latin1');
 /** The errors below leave the connection open. */
 export const formatPublishViolation = (subject: string) =>
   `-ERR 'Permissions Violation for Publish to ${quoteLikeGo(subject)}'\r\n`;
+export const formatReplyViolation = (reply: string) =>
+  `-ERR 'Permissions Violation for Publish with Reply of ${quoteLikeGo(reply)}'\r\n`;
 export const formatSubscribeViolation = (subject: string, queue: string) =>
   queue === ''
     ? `-ERR 'Permissions Violation for Subscription to ${quoteLikeGo(subject)}'\r\n`

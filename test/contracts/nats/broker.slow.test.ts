@@ -101,6 +101,7 @@ describe.each(BROKERS)('%s', (_, start) => {
         headers: true,
         max_payload: 1048576,
         proto: 1,
+        go: expect.any(String),
         port: broker.port,
       });
     });
@@ -253,6 +254,22 @@ PING
         "a publication to another user's subject",
         `${SOME}PUB out.other.x 2\r\nhi\r\nPUB out.some.x 2\r\nhi\r\nPING\r\n`,
         `-ERR 'Permissions Violation for Publish to "out.other.x"'\r\nPONG\r\n`,
+      ],
+      [
+        'an empty last token',
+        `${SOME}PUB out.some. 0\r\n\r\nPING\r\n`,
+        `-ERR 'Permissions Violation for Publish to "out.some."'\r\nPONG\r\n`,
+      ],
+      ['a wildcard in a publication as an ordinary token', `${SOME}PUB out.some.> 0\r\n\r\nPING\r\n`, 'PONG\r\n'],
+      ...['_R_.x', '_GR_.x', '$JS.ACK.x'].map((reply) => [
+        `the reserved reply subject ${reply}`,
+        `${ALL}PUB a ${reply} 0\r\n\r\nPING\r\n`,
+        `-ERR 'Permissions Violation for Publish with Reply of "${reply}"'\r\nPONG\r\n`,
+      ]),
+      [
+        'the reserved queue group',
+        `${ALL}SUB a _sys_ 1\r\nPING\r\n`,
+        `-ERR 'Permissions Violation for Subscription to "a" using queue "_sys_"'\r\nPONG\r\n`,
       ],
       [
         "a subscription to another user's subjects",
