@@ -78,8 +78,13 @@ export function installRandomness(): void {
   const realRandom = Math.random;
   // An accessor on this object would make every function of Math slow.
   Math.random = () => (realm.isInProgram ? seededRandom() : realRandom());
+  const randomBytes = withOptionalCallback((size) => randomFillSync(Buffer.alloc(size)));
   replaceProperties(crypto, {
-    randomBytes: withOptionalCallback((size) => randomFillSync(Buffer.alloc(size))),
+    randomBytes,
+    // Deprecated names of the same function.
+    pseudoRandomBytes: randomBytes,
+    prng: randomBytes,
+    rng: randomBytes,
     randomFill: withOptionalCallback(randomFillSync),
     randomInt: withOptionalCallback(randomInt),
     randomFillSync,

@@ -50,12 +50,39 @@ function runInline(module: Untyped, names: string): void {
   }
 }
 
+/** Most schemes, such as ECDSA and RSA-PSS, put a random number into each signature. */
+function restrictSignatures(crypto: Untyped): void {
+  function requireDeterministic(key: Untyped): void {
+    const given = key?.key ?? key;
+    const type = given?.asymmetricKeyType ?? crypto.createPrivateKey(key).asymmetricKeyType;
+    const isPlainRsa = type === 'rsa' && key.padding !== crypto.constants.RSA_PKCS1_PSS_PADDING;
+    if (!isPlainRsa && type !== 'ed25519' && type !== 'ed448')
+      refuse(`uses unseeded randomness to sign with a key of type ${type}`);
+  }
+  for (const [target, keyIndex] of [
+    [crypto, 2],
+    [crypto.Sign.prototype, 0],
+  ]) {
+    const realSign = target.sign;
+    replaceProperties(target, {
+      sign(...args: unknown[]) {
+        requireDeterministic(args[keyIndex]);
+        return realSign.apply(this, args);
+      },
+    });
+  }
+}
+
 function restrictCrypto(crypto: Untyped): void {
   runInline(crypto, 'argon2 pbkdf2 scrypt hkdf checkPrime');
   for (const name of ['sign', 'verify', 'decapsulate', 'diffieHellman'])
     replaceProperties(crypto, { [name]: withOptionalCallback(crypto[name]) });
-  const generators = Object.keys(crypto).filter((name) => /^(generateKey|generatePrime|encapsulate)/.test(name));
+  const unseeded = /^(generateKey|generatePrime|encapsulate|publicEncrypt|(create)?DiffieHellman$)/;
+  const generators = Object.keys(crypto).filter((name) => unseeded.test(name));
+  for (const { prototype } of [crypto.ECDH, crypto.DiffieHellmanGroup])
+    refuseMethods(prototype, 'generateKeys', 'uses unseeded randomness in generateKeys()');
   refuseMethods(crypto, generators.join(' '), (name) => `uses unseeded randomness in crypto.${name}()`);
+  restrictSignatures(crypto);
   const { subtle } = crypto.webcrypto;
   const methods = Object.keys(Object.getPrototypeOf(subtle));
   refuseMethods(subtle, methods.join(' '), (name) => `uses the thread pool for crypto.subtle.${name}()`);
@@ -77,12 +104,18 @@ function restrictLocks(owner: Untyped): void {
   refuseMethods(owner?.locks ?? {}, 'request query', 'uses the Web Locks API');
 }
 
+function restrictInspector(inspector: Untyped): void {
+  refuseMethods(inspector, 'open waitForDebugger', 'opens the inspector');
+}
+
 /** What to change in each built-in module. This is done on first use, since loading them all would slow the start. */
 const RESTRICTIONS = new Map<string, (module: Untyped) => void>(
   Object.entries({
     async_hooks: trackAsyncContexts,
-    child_process: (module) =>
-      refuseMethods(module, 'spawn spawnSync exec execSync execFile execFileSync fork', SPAWNS),
+    child_process(module) {
+      refuseMethods(module, 'spawn spawnSync exec execSync execFile execFileSync fork', SPAWNS);
+      refuseMethods(module.ChildProcess.prototype, 'spawn', SPAWNS);
+    },
     cluster: (module) => refuseMethods(module, 'fork', SPAWNS),
     crypto: restrictCrypto,
     dgram: (module) => refuseMethods(module, 'createSocket Socket', 'opens a UDP socket'),
@@ -91,6 +124,8 @@ const RESTRICTIONS = new Map<string, (module: Untyped) => void>(
     http: restrictHttp,
     http2: restrictHttp,
     https: restrictHttp,
+    inspector: restrictInspector,
+    'inspector/promises': restrictInspector,
     net(module) {
       refuseMethods(module.Socket.prototype, 'connect', CONNECTS);
       refuseMethods(module.Server.prototype, 'listen', LISTENS);
@@ -105,15 +140,25 @@ const RESTRICTIONS = new Map<string, (module: Untyped) => void>(
     },
     'stream/web': restrictCompressionStreams,
     tls: () => restrictBuiltin('net'),
+    tty: (module) => refuseMethods(module, 'ReadStream WriteStream', 'wraps a file descriptor in a terminal stream'),
     util: (module) => refuseMethods(module, 'debounce throttle', (name) => `uses real timers in util.${name}()`),
+    v8: (module) => refuseMethods(module, 'getHeapSnapshot writeHeapSnapshot', 'takes a heap snapshot'),
+    vm(module) {
+      for (const target of [module, module.Script.prototype])
+        refuseMethods(target, 'createContext runInNewContext', 'creates a vm context, which has the real clock,');
+      refuseMethods(module, 'measureMemory', 'waits for a garbage collection');
+    },
     worker_threads(module) {
+      refuseMethods(module, 'postMessageToThread', 'posts to another thread');
       refuseMethods(module, 'Worker', 'starts a worker thread');
       restrictLocks(module);
     },
     zlib(module) {
       runInline(module, 'gzip gunzip deflate inflate deflateRaw inflateRaw unzip brotliCompress brotliDecompress');
       runInline(module, 'zstdCompress zstdDecompress');
-      const streams = Object.keys(module).filter((name) => name.startsWith('create'));
+      const streams = Object.keys(module).filter(
+        (name) => name.startsWith('create') || 'flush' in (module[name].prototype ?? {}),
+      );
       refuseMethods(module, streams.join(' '), (name) => `uses the thread pool for zlib.${name}()`);
       // ZIP archives use the thread pool, and their entries have the real time.
       const archives = Object.keys(module).filter((name) => /^(createZ|Z|z)ip/.test(name));
@@ -131,6 +176,7 @@ export function restrictBuiltin(name: string): void {
 
 /** V8 would compile in the background, and finish at a time that the simulator does not control. */
 function compileWebAssemblyInline(wasm: Untyped): void {
+  refuseMethods(wasm, 'compileStreaming instantiateStreaming', 'compiles WebAssembly in the background');
   replaceProperties(wasm, {
     compile: async (bytes: unknown) => new wasm.Module(bytes),
     async instantiate(source: unknown, imports: unknown) {
@@ -146,6 +192,9 @@ export function installRefusals(): void {
   refuseMethods(Atomics, 'waitAsync', 'calls Atomics.waitAsync()');
   // The global `crypto` is available without an import.
   restrictBuiltin('crypto');
+  refuseMethods(Blob.prototype, 'stream textStream', (name) => `uses real timers in Blob.${name}()`);
+  refuseMethods(globalThis, 'Worker', 'starts a worker thread');
+  refuseMethods(URL, 'createObjectURL', 'uses unseeded randomness in URL.createObjectURL()');
   refuseMethods(globalThis, 'fetch', 'makes an HTTP request');
   refuseMethods(globalThis, 'WebSocket EventSource', CONNECTS);
   restrictCompressionStreams(globalThis);

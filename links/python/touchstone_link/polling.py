@@ -62,21 +62,14 @@ class _Poll:
 
 
 def replacements() -> patching.Replacements:
-    if not stdin.IS_SIMULATED:
-        return patching.by_name(select, select=_select)
     in_kernel = refusal('uses select.epoll or select.kqueue', 'selectors.DefaultSelector is simulated')
-    return {
-        **patching.by_name(select, select=_select, poll=lambda: _Poll(), epoll=in_kernel, kqueue=in_kernel),
-        **patching.by_name(
-            os, read=stdin.read, readv=stdin.readv, readinto=lambda fd, buffer: stdin.readv(fd, [buffer])
-        ),
-    }
+    waits = patching.by_name(select, select=_select, poll=lambda: _Poll(), epoll=in_kernel, kqueue=in_kernel)
+    reads = patching.by_name(os, read=stdin.read, readv=stdin.readv, readinto=lambda fd, data: stdin.readv(fd, [data]))
+    return {**waits, **reads} if stdin.IS_SIMULATED else waits
 
 
 def patch_selectors() -> None:
     """Makes every selector class the one that calls `select`."""
-    if not stdin.IS_SIMULATED:
-        return
     selectors.SelectSelector._select = staticmethod(_select)  # type: ignore[attr-defined]
     names = ('DefaultSelector', 'PollSelector', 'EpollSelector', 'KqueueSelector')
     vars(selectors).update({name: selectors.SelectSelector for name in names if name in vars(selectors)})

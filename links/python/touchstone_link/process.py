@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import _thread
 import os
 import posix
 import signal
@@ -22,7 +23,8 @@ def start(seed: int) -> None:
 
 
 def replacements() -> patching.Replacements:
-    return patching.by_name(os, getpid=lambda: _pid, getppid=lambda: 1, kill=_kill, _exit=_exit, abort=_abort)
+    in_os = patching.by_name(os, getpid=lambda: _pid, getppid=lambda: 1, kill=_kill, _exit=_exit, abort=_abort)
+    return {**in_os, **patching.by_name(_thread, get_native_id=lambda: _pid)}
 
 
 def _kill(pid: int, number: int) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import random
+import sys
 import uuid
 from typing import Any
 
@@ -19,7 +20,9 @@ def seed(incarnation_seed: int) -> None:
 
 def replacements() -> patching.Replacements:
     # `secrets`, `uuid.uuid4` and `random.SystemRandom` all call `os.urandom`.
-    return patching.by_name(os, urandom=_entropy.randbytes, getrandom=lambda size, flags=0: _entropy.randbytes(size))
+    in_os = patching.by_name(os, urandom=_entropy.randbytes, getrandom=lambda size, flags=0: _entropy.randbytes(size))
+    # asyncio has imported `ssl`, unless Python was built without it.
+    return {**in_os, **patching.by_name(sys.modules.get('ssl', os), RAND_bytes=_entropy.randbytes)}
 
 
 def patch_generators() -> None:

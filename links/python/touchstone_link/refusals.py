@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import _posixsubprocess
 import _thread
+import faulthandler
 import importlib.util
 import mmap
 import os
@@ -162,6 +163,8 @@ def replacements() -> patching.Replacements:
         **patching.by_name(_thread, start_new_thread=start_thread, start_joinable_thread=start_thread),
         **patching.by_name(_posixsubprocess, fork_exec=refusal('starts a process')),
         **patching.by_name(signal, alarm=set_alarm, setitimer=set_alarm, pause=await_signal, sigtimedwait=await_signal),
+        **patching.by_name(signal, sigwait=await_signal, sigwaitinfo=await_signal),
+        **patching.by_name(faulthandler, dump_traceback_later=refusal('starts a watchdog thread')),
         **patching.by_name(os, sendfile=copy_in_kernel, copy_file_range=copy_in_kernel, splice=copy_in_kernel),
         **patching.by_name(os, timerfd_create=refusal('creates a kernel timer'), statx=refusal('calls os.statx')),
     }
