@@ -5,6 +5,7 @@ import type {
   LinkChannel,
   ProgramLaunch,
 } from '../../src/features/simulators/lockstep/hosted/link-api.js';
+import type { BrokerFacts } from '../../src/features/simulators/simulated-broker.js';
 import { formatCallSite } from '../../src/support/call-site.js';
 import { realm } from './real.js';
 
@@ -16,6 +17,8 @@ export interface Incarnation {
   readonly slots: unknown[];
   readonly seed: number;
   readonly env: Readonly<Record<string, string>>;
+  /** Set for a node on NATS. */
+  readonly broker: BrokerFacts | undefined;
   /** Set for a cluster's adapter, which alone has sockets. */
   readonly machine: AdapterMachine | undefined;
   receivePackets?(payload: Buffer): void;
@@ -71,7 +74,7 @@ export function createIncarnation(
   launch: ProgramLaunch,
   { words, payload }: InputFrame,
 ): Incarnation {
-  const { seed, env, machine } = JSON.parse(payload.toString());
+  const { seed, env, broker, machine } = JSON.parse(payload.toString());
   return {
     channel,
     launch,
@@ -79,6 +82,7 @@ export function createIncarnation(
     slots: [],
     seed,
     env,
+    broker,
     machine,
     startNs: Number(words[1]),
     nowNs: Number(words[1]),
@@ -181,12 +185,6 @@ export function unwind(): never {
 /** Reports that the node cannot be simulated. `action` continues the sentence "it ...". */
 export function refuse(action: string, location = formatCallSite()): never {
   endIncarnation(incarnation.usesNats ? 'unsupported nats' : 'unsupported', `it ${action}${location}`);
-  unwind();
-}
-
-/** Refuses a use of NATS that a real broker would deny a node too. */
-export function refuseNatsService(action: string, location = formatCallSite()): never {
-  endIncarnation('unsupported service', `it ${action}${location}`);
   unwind();
 }
 

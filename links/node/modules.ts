@@ -9,9 +9,9 @@ import vm from 'node:vm';
 import { OLDEST_NODE_RELEASE } from '../../src/support/package-root.js';
 import { RUNNER_PACKAGE } from '../../src/support/typescript/runner-command.js';
 import { isTypeScriptFile } from '../../src/support/typescript/user-modules.js';
-import { perIncarnation, refuse, refuseNatsService } from './incarnation.js';
+import { perIncarnation, refuse } from './incarnation.js';
 import { type SplitModule, splitModule } from './module-body.js';
-import { createNatsStandIn, JETSTREAM_PACKAGE, NATS_PACKAGE } from './nats-client.js';
+import { createNatsStandIn, NATS_PACKAGE } from './nats-client.js';
 import { preservingRandomness } from './randomness.js';
 import { nodeError, realm, realRequire, replaceProperties, type Untyped } from './real.js';
 import { refuseMethods, restrictBuiltin } from './refusals.js';
@@ -56,10 +56,8 @@ const loadNatsPackage = memoize((file) => {
 });
 
 /** Returns the exports that take the place of a package's, or undefined if it has no stand-in. */
-let findStandIn = (specifier: string, id: string, parent: string): Untyped => {
-  if (JETSTREAM_PACKAGE.test(specifier)) refuseNatsService(`uses ${specifier}`, locateImport(specifier, parent));
-  return NATS_PACKAGE.test(specifier) ? loadNatsPackage(id) : undefined;
-};
+let findStandIn = (specifier: string, id: string): Untyped =>
+  NATS_PACKAGE.test(specifier) ? loadNatsPackage(id) : undefined;
 
 export function replaceStandIns(find: typeof findStandIn): void {
   findStandIn = find;
@@ -67,14 +65,20 @@ export function replaceStandIns(find: typeof findStandIn): void {
 
 const REFUSED_MODULES = new Map([
   ['node:ffi', 'calls native code'],
+  ['node:quic', 'opens UDP sockets'],
+  ['node:repl', 'reads a terminal'],
   ['node:sqlite', 'writes files from native code'],
+  ['node:test', 'has real timers'],
+  ['node:trace_events', 'writes files from native code'],
+  ['node:vfs', 'has real clocks and timers'],
+  ['node:wasi', 'has real clocks and files'],
 ]);
 
 /** Returns the exports of a module that all incarnations share, or undefined for any other module. */
 function loadShared(specifier: string, id: string, parent: string): Untyped {
   if (REFUSED_MODULES.has(id)) refuse(`uses ${id}, which ${REFUSED_MODULES.get(id)},`, locateImport(specifier, parent));
   if (id === 'node:console') return registry().console;
-  return id.startsWith('node:') ? loadBuiltin(id) : findStandIn(specifier, id, parent);
+  return id.startsWith('node:') ? loadBuiltin(id) : findStandIn(specifier, id);
 }
 
 function compileInFile(source: string, parameters: string[], file: string) {

@@ -1,24 +1,30 @@
 /**
  * A stand-in for the connection of the packages `nats` (version 2) and `@nats-io/transport-node` (version 3). Everything
- * that needs no socket, such as headers, codecs and error classes, comes from the user's installed package.
+ * that needs no socket, such as headers, codecs and error classes, comes from the user's installed package. See
+ * simulated-broker.ts for what it covers.
  */
 import { completeLater } from './event-loop.js';
-import { incarnation, perIncarnation, refuse, refuseNatsService, sendFrame } from './incarnation.js';
+import { incarnation, perIncarnation, refuse, sendFrame } from './incarnation.js';
+import { type Delivery, respondTo, SimulatedMessage } from './nats-message.js';
+import {
+  brokerAddress,
+  isPlainName,
+  PUBLISH_OPTIONS,
+  requireUsualConnection,
+  SUBSCRIBE_OPTIONS,
+} from './nats-options.js';
 import { createSubscription, type SimulatedSubscription } from './nats-subscription.js';
 import type { Untyped } from './real.js';
 import { refuseMethods } from './refusals.js';
+import { defineStandIn, requireSupported } from './stand-in.js';
 
 export const NATS_PACKAGE = /^(nats|@nats-io\/(transport-node|nats-core(\/internal)?))$/;
-export const JETSTREAM_PACKAGE = /^@nats-io\/(jetstream|kv|obj|services)(\/|$)/;
 
-/** As on Touchstone's broker. */
-const MAX_PAYLOAD_BYTES = 8 * 2 ** 20;
 const FLUSH_THRESHOLD_BYTES = 32 * 1024;
 const RESOLVED = Promise.resolve();
-const SERVER_INFO = { server_name: 'simulator', version: '2.10.0', headers: true, max_payload: MAX_PAYLOAD_BYTES };
 
-/** The subscriptions that match the node's input subject. */
-const subscribers = perIncarnation(() => new Set<SimulatedSubscription>());
+/** The subscriptions of all connections. */
+const inbox = perIncarnation(() => ({ subscribers: new Set<SimulatedSubscription>(), hasDelivered: false }));
 
 /** The two versions report the same failures with different errors. */
 function errorsOf(client: Untyped) {
@@ -28,90 +34,140 @@ function errorsOf(client: Untyped) {
   return {
     closed: pick('ConnectionClosed', () => new errors.ClosedConnectionError()),
     draining: pick('ConnectionDraining', () => new errors.DrainingConnectionError()),
-    badSubject: pick('BadSubject', (subject) => new errors.InvalidSubjectError(subject)),
     badPayload: pick('BadPayload', () => new TypeError('payload types can be strings or Uint8Array')),
-    tooLarge: pick('MaxPayloadExceeded', () =>
-      errors.InvalidArgumentError.format('payload', 'max_payload size exceeded'),
-    ),
     subscriptionClosed: pick('SubClosed', () => new errors.InvalidOperationError('subscription is already closed')),
     badIteration: pick('ApiError', (reason) => new errors.InvalidOperationError(reason)),
     timeout: pick('Timeout', () => new errors.TimeoutError()),
   };
 }
 
-export type NatsErrors = ReturnType<typeof errorsOf>;
-
-function matchesSubject(pattern: string, subject: string): boolean {
-  const wanted = pattern.split('.');
-  const tokens = subject.split('.');
-  const lengthFits = wanted.at(-1) === '>' ? tokens.length >= wanted.length : tokens.length === wanted.length;
-  return lengthFits && wanted.every((token, index) => token === '*' || token === '>' || token === tokens[index]);
-}
-
-/** Header values and destinations come from the program, and must not break the frame. */
-const toWord = (text: string | undefined) => (!text ? '-' : /^[!-~]+$/.test(text) ? text : encodeURIComponent(text));
+type NatsErrors = ReturnType<typeof errorsOf>;
 
 const roundTrip = () => new Promise<void>((resolve) => completeLater(resolve));
 
-function createConnection(client: Untyped, errors: NatsErrors, options: object) {
-  const { TOUCHSTONE_IN: inbox, TOUCHSTONE_EVENTS: events, TOUCHSTONE_OUT: out } = incarnation.env;
-  const outPrefix = `${out}.`;
-  const subscriptions: SimulatedSubscription[] = [];
+/** Returns the words that begin a frame for this subject. */
+function routeOf(subject: string): string {
+  const { TOUCHSTONE_EVENTS: events, TOUCHSTONE_OUT: out } = incarnation.env;
+  if (subject === events) return 'event';
+  const dest = typeof subject === 'string' && subject.startsWith(`${out}.`) && subject.slice(out.length + 1);
+  return isPlainName(dest)
+    ? `send ${dest}`
+    : refuse(`publishes to "${subject}", which is neither TOUCHSTONE_EVENTS nor <TOUCHSTONE_OUT>.<dest>,`);
+}
+
+/** An order header comes from the program, and must not break the frame. */
+function formatClaim(headers: Untyped, name: string): string {
+  const text = headers.get(name);
+  if (/^\d{1,10}$/.test(text)) return text;
+  return headers.has(name) ? 'invalid' : '-';
+}
+
+/** Returns the frame's words for the order headers. Refuses headers that the broker may reject or act on. */
+function formatOrder(client: Untyped, headers: Untyped, payloadBytes: number): string {
+  if (headers && !(headers instanceof client.MsgHdrsImpl)) refuse('publishes headers that headers() has not created');
+  const seq = headers ? formatClaim(headers, 'Ts-Seq') : '-';
+  const seen = headers ? formatClaim(headers, 'Ts-Seen') : '-';
+  let spareBytes = incarnation.broker!.info.max_payload - payloadBytes;
+  // This is slow, and the order headers alone are short.
+  if (headers && (headers.size() > Number(seq !== '-') + Number(seen !== '-') || spareBytes < FLUSH_THRESHOLD_BYTES)) {
+    for (const name of headers.keys()) if (/^nats-/i.test(name)) refuse(`publishes the header ${name}`);
+    spareBytes -= headers.encode().length;
+  }
+  if (spareBytes < 0) refuse("publishes more than the broker's max_payload");
+  return `${seq} ${seen}`;
+}
+
+/**
+ * Like the real clients, a connection buffers publications until the next microtask. A message therefore leaves after a
+ * synchronous write that follows it in the same handler, and never if the handler exits the process.
+ */
+function createOutbound() {
+  const frames: { header: string; payload: string | Uint8Array }[] = [];
+  let bytes = 0;
+
+  function send(): void {
+    for (const { header, payload } of frames) sendFrame(header, payload);
+    frames.length = bytes = 0;
+  }
+
+  function add(header: string, payload: string | Uint8Array, size: number): void {
+    bytes += size;
+    if (frames.push({ header, payload }) === 1) RESOLVED.then(send);
+    else if (bytes >= FLUSH_THRESHOLD_BYTES) send();
+  }
+
+  return { add, send };
+}
+
+/** Runs a subscription's callback. An exception in it never ends the process. */
+function runCallback({ UnhandledCallbackError }: Untyped, call: () => Untyped, stopReading: () => void): void {
+  const report = (error: unknown) => console.error(new UnhandledCallbackError('subscription callback', error));
+  try {
+    const result = call();
+    if (UnhandledCallbackError !== undefined && typeof result?.then === 'function') result.then(undefined, report);
+  } catch (error) {
+    if (UnhandledCallbackError !== undefined) return report(error);
+    // In the versions without that class, the exception ends the loop that reads the socket.
+    console.log('reader closed', error);
+    stopReading();
+  }
+}
+
+const createStandIn = defineStandIn('a NATS connection');
+
+function createConnection(client: Untyped, errors: NatsErrors) {
+  const { info, maxSubscriptions } = incarnation.broker!;
+  const subscriptions = new Set<SimulatedSubscription>();
+  const routes = new Map<string, string>();
+  const outbound = createOutbound();
   const stats = { inBytes: 0, outBytes: 0, inMsgs: 0, outMsgs: 0 };
   const closed = client.deferred();
   let state: 'open' | 'draining' | 'flushing' | 'closed' = 'open';
-  /**
-   * Like the real clients, the connection buffers publications until the next microtask. A message therefore leaves after
-   * a synchronous write that follows it in the same handler, and never if the handler exits the process.
-   */
-  const outbound: { header: string; payload: string | Uint8Array }[] = [];
-  let outboundBytes = 0;
+  let lastSid = 0;
 
-  function sendOutbound(): void {
-    for (const { header, payload } of outbound) sendFrame(header, payload);
-    outbound.length = outboundBytes = 0;
-  }
-
-  function check(subject: string, isDraining: boolean): void {
+  function check(isDraining: boolean): void {
     if (state === 'closed') throw errors.closed();
     if (isDraining) throw errors.draining();
-    if (!subject) throw errors.badSubject('');
   }
 
   function publish(subject: string, payload: string | Uint8Array = '', settings?: Untyped): void {
-    const headers = settings?.headers;
-    check(subject, state === 'flushing');
+    check(state === 'flushing');
     if (typeof payload !== 'string' && !(payload instanceof Uint8Array)) throw errors.badPayload();
+    requireSupported('publish', settings, PUBLISH_OPTIONS);
+    if (!routes.has(subject)) routes.set(subject, routeOf(subject));
     const size = Buffer.byteLength(payload);
-    if (size > MAX_PAYLOAD_BYTES) throw errors.tooLarge();
-    const order = `${toWord(headers?.get('Ts-Seq'))} ${toWord(headers?.get('Ts-Seen'))}`;
-    if (subject !== events && !subject.startsWith(outPrefix))
-      refuseNatsService(`publishes to "${subject}", which is neither TOUCHSTONE_EVENTS nor below TOUCHSTONE_OUT,`);
-    const word = subject === events ? 'event' : `send ${toWord(subject.slice(outPrefix.length))}`;
-    const isFirst = outbound.push({ header: `${word} ${order}`, payload }) === 1;
-    outboundBytes += size;
-    if (isFirst) RESOLVED.then(sendOutbound);
-    else if (outboundBytes >= FLUSH_THRESHOLD_BYTES) sendOutbound();
+    outbound.add(`${routes.get(subject)} ${formatOrder(client, settings?.headers, size)}`, payload, size);
     stats.outMsgs++;
     stats.outBytes += size;
   }
 
-  function createMessage(sid: number, delivery: string, data: Buffer) {
-    stats.inMsgs++;
-    stats.inBytes += data.length;
-    const headers = client.headers();
-    headers.append('Ts-Delivery', delivery);
-    return {
-      subject: inbox,
-      sid,
-      reply: '',
-      headers,
-      // The real clients promise only a Uint8Array, but usually pass part of the socket's Buffer, and programs rely on it.
-      data,
-      string: () => data.toString(),
-      json: (reviver?: Untyped) => JSON.parse(data.toString(), reviver),
-      respond: () => false,
-    };
+  function subscribe(subject: string, settings: Untyped = {}) {
+    check(state !== 'open');
+    const { subscribers } = inbox();
+    if (subject !== incarnation.env.TOUCHSTONE_IN) refuse(`subscribes to "${subject}", which is not TOUCHSTONE_IN,`);
+    requireSupported('subscribe', settings, SUBSCRIBE_OPTIONS);
+    if (subscriptions.size >= maxSubscriptions) refuse(`has more than ${maxSubscriptions} subscriptions`);
+    if (settings.queue && subscribers.values().some(({ group }) => group === settings.queue))
+      refuse('shares its deliveries within a queue group');
+    const subscription = createSubscription(++lastSid, subject, settings, {
+      errors,
+      isClosed: () => state === 'closed',
+      roundTrip,
+      createMessage(sid: number, delivery: Delivery) {
+        stats.inMsgs++;
+        stats.inBytes += delivery.data.length;
+        return new SimulatedMessage(client, sid, delivery);
+      },
+      runCallback: (call) =>
+        runCallback(client, call, () => subscriptions.forEach((each) => void subscribers.delete(each))),
+      onUnsubscribe() {
+        subscriptions.delete(subscription);
+        subscribers.delete(subscription);
+      },
+    });
+    subscriptions.add(subscription);
+    subscribers.add(subscription);
+    return subscription.api;
   }
 
   async function close(): Promise<void> {
@@ -123,70 +179,61 @@ function createConnection(client: Untyped, errors: NatsErrors, options: object) 
   }
 
   async function flush(): Promise<void> {
-    if (state === 'closed') throw errors.closed();
+    check(false);
+    outbound.send();
     await roundTrip();
   }
 
   async function drain(): Promise<void> {
-    check(inbox, state !== 'open');
+    check(state !== 'open');
     state = 'draining';
-    await Promise.allSettled(subscriptions.map((subscription) => subscription.api.drain()));
+    await Promise.allSettled([...subscriptions].map((subscription) => subscription.api.drain()));
     if (state === 'draining') state = 'flushing';
     await roundTrip();
     await close();
   }
 
-  const connection = {
-    options,
-    info: SERVER_INFO,
-    publish,
-    publishMessage: (message: Untyped) => publish(message.subject, message.data, message),
-    respondMessage: () => false,
-    subscribe(subject: string, settings: Untyped = {}) {
-      check(subject, state !== 'open');
-      const sid = subscriptions.length + 1;
-      const subscription = createSubscription(sid, subject, settings, {
-        errors,
-        roundTrip,
-        createMessage,
-        onUnsubscribe: () => subscribers().delete(subscription),
-      });
-      subscriptions.push(subscription);
-      if (matchesSubject(subject, inbox)) subscribers().add(subscription);
-      return subscription.api;
+  incarnation.connections++;
+  return createStandIn({
+    get info() {
+      return state === 'closed' ? undefined : info;
     },
+    publish,
+    publishMessage: ({ subject, data, reply, headers }: Untyped) => publish(subject, data, { reply, headers }),
+    respondMessage: respondTo,
+    subscribe,
     flush,
     drain,
     close,
     closed: () => closed,
     isClosed: () => state === 'closed',
     isDraining: () => state === 'draining' || state === 'flushing',
-    getServer: () => 'simulator:4222',
+    getServer: brokerAddress,
     stats: () => ({ ...stats }),
     rtt: () => flush().then(() => 0),
-    // biome-ignore lint/correctness/useYield: the simulated connection has no status changes before it closes.
-    async *status() {
-      await closed;
-    },
+    status: () => iterateStatus(client, closed),
     [Symbol.asyncDispose]: () => (state === 'open' ? drain() : closed),
-    get services() {
-      return refuseNatsService('uses NATS services');
-    },
-    request: () => refuseNatsService('uses NATS request/reply'),
-    requestMany: () => refuseNatsService('uses NATS request/reply'),
-    jetstream: () => refuseNatsService('uses JetStream'),
-    jetstreamManager: () => refuseNatsService('uses JetStream'),
-    reconnect: () => refuse('reconnects to the broker'),
-  };
-  incarnation.connections++;
-  return connection;
+  });
 }
 
-/** Passes the oldest delivery to the subscriptions. Returns false if there are none yet. */
+/** The connection never fails, so its only change is to close. Version 2 neither reports that nor ends the iteration. */
+async function* iterateStatus({ NatsError }: Untyped, closed: Promise<void>) {
+  await (NatsError === undefined ? closed : new Promise(() => {}));
+  yield { type: 'close' };
+}
+
+/**
+ * Passes the oldest delivery to the subscriptions. Returns false if the first must wait for one, as the harness resends it
+ * until then. A later delivery that finds no subscription is lost, as on a broker.
+ */
 export function deliverToSubscriptions(): boolean {
-  if (subscribers().size === 0) return false;
+  const state = inbox();
+  if (state.subscribers.size === 0 && !state.hasDelivered) return false;
   const { number, data } = incarnation.deliveries.shift()!;
-  for (const subscription of [...subscribers()]) subscription.receive(String(number), data);
+  const delivery = { number, data, reply: state.hasDelivered ? '' : incarnation.broker!.firstReply };
+  state.hasDelivered = true;
+  for (const subscription of [...state.subscribers])
+    if (state.subscribers.has(subscription)) subscription.receive(delivery);
   return true;
 }
 
@@ -195,11 +242,10 @@ export function createNatsStandIn(client: Untyped): Untyped {
   const errors = errorsOf(client);
   const standIn = Object.defineProperty({ ...client }, '__esModule', { value: true });
   if ('connect' in client) {
-    standIn.connect = (options = {}) => {
+    standIn.connect = (options: unknown) => {
       incarnation.usesNats = true;
-      return new Promise((resolve) =>
-        incarnation.completions.push(() => resolve(createConnection(client, errors, options))),
-      );
+      requireUsualConnection(options);
+      return new Promise((resolve) => incarnation.completions.push(() => resolve(createConnection(client, errors))));
     };
   }
   refuseMethods(standIn, 'wsconnect', 'connects to the broker through a WebSocket');

@@ -82,8 +82,8 @@ export async function connectNats(
       ? new NoTlsError(message)
       : new Error(message);
   }
-  // The connection that the portable simulator gives a node has only the public API.
-  const { protocol } = connection as ConnectionInternals;
+  // The connection that the portable simulator gives a node has only the public API, and refuses to read anything else.
+  const protocol = 'protocol' in connection ? (connection as ConnectionInternals).protocol : undefined;
   if (protocol !== undefined) parseOnArrival(protocol);
   const endListeners: ((reason: string) => void)[] = [];
   const errorListeners: ((error: string) => void)[] = [];
@@ -227,7 +227,7 @@ interface MessageInternals {
 
 /** Returns a message's raw headers, such as `NATS/1.0\r\nTs-Seq: 1\r\n\r\n`, or '' if it has none. */
 export function headerText(message: NatsMessage): string {
-  const { _rdata: bytes, _msg: frame } = message as MessageInternals;
+  const { _rdata: bytes, _msg: frame }: MessageInternals = '_rdata' in message ? (message as MessageInternals) : {};
   if (bytes !== undefined && typeof frame?.hdr === 'number') {
     return frame.hdr <= 0 ? '' : Buffer.from(bytes.buffer, bytes.byteOffset, frame.hdr).toString('latin1');
   }

@@ -23,6 +23,14 @@ export function eventSubject(run: string, node: string, incarnation: number): st
   return `ts.${run}.ev.${node}.${incarnation}`;
 }
 
+/**
+ * Returns the prefix of the reply subject that an incarnation's first delivery has. On it the broker tells the harness that the
+ * node has not subscribed yet. No node may publish to it.
+ */
+export function probeInbox(run: string): string {
+  return `_INBOX.ts-${run}`;
+}
+
 /** Returns the patterns that the harness subscribes to, which match all messages and events from nodes. */
 export function nodeSubjectPatterns(run: string): string[] {
   return [`ts.${run}.out.*.*.*`, `ts.${run}.ev.*.*`];

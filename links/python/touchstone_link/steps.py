@@ -5,7 +5,7 @@ from __future__ import annotations
 import collections
 import json
 import signal
-from typing import NoReturn
+from typing import Any, NoReturn
 
 from . import channel, tracebacks
 
@@ -25,6 +25,9 @@ is_disk_full = False
 # Whether the program has connected to NATS.
 uses_nats = False
 
+# The key `broker` of the `start` frame. It is empty for a node on stdio.
+broker: dict[str, Any] = {}
+
 # The Ts-Delivery header and the payload of each message that the program has not taken yet.
 deliveries: collections.deque[tuple[str, bytes]] = collections.deque()
 
@@ -35,6 +38,7 @@ def await_start(description: str) -> tuple[int, dict[str, str]]:
     channel.flush(channel.encode(line, description.encode()))
     _, payload = _read_input(b'start')
     start = json.loads(payload)
+    broker.update(start.get('broker', {}))
     return start['seed'], start['env']
 
 
@@ -75,16 +79,7 @@ def report_exit(code: int, text: str = '') -> NoReturn:
 def refuse(action: str, advice: str = '', *, may_want_stdin: bool = False) -> NoReturn:
     """Reports that the program cannot be simulated. This raises no exception, because the program could catch it."""
     line = b'unsupported' + (b' stdin' if may_want_stdin else b'') + (b' nats' if uses_nats else b'')
-    _end_incarnation(line, _describe_refusal(action, advice))
-
-
-def refuse_nats_service(action: str, advice: str = '') -> NoReturn:
-    """Refuses a use of NATS that a real broker would deny a node too."""
-    _end_incarnation(b'unsupported service', _describe_refusal(action, advice))
-
-
-def _describe_refusal(action: str, advice: str) -> str:
-    return f'it {action}{tracebacks.locate_caller()}' + (advice and f'; {advice}')
+    _end_incarnation(line, f'it {action}{tracebacks.locate_caller()}' + (advice and f'; {advice}'))
 
 
 def report_link_error(text: str) -> NoReturn:

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type EncodedHeaders, isNoResponders, type NatsClient } from '../../nats/client.js';
+import { probeInbox } from '../../nats/subjects.js';
 
 /**
  * Detects whether a subject has a subscriber. If it has none, a NATS broker sends status 503 (no responders) to the reply
@@ -27,7 +28,7 @@ const PAUSE_MS = 20;
 const UNSUBSCRIBE_TIMEOUT_MS = 2000;
 
 export function createSubscriberProbe(client: NatsClient, run: string): SubscriberProbe {
-  const inbox = `_INBOX.ts-${run}`;
+  const inbox = probeInbox(run);
   const noResponders = new Set<string>();
   let probes = 0;
   client.subscribe(`${inbox}.*`, (message) => {

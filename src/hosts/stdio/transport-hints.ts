@@ -1,17 +1,20 @@
 /** Hints for a node that has not replied to `init`, perhaps because it was started with the wrong transport. */
 
 import type { BrokerClientError } from '../../nats/client-error.js';
+import { probeInbox } from '../../nats/subjects.js';
 
 export const NATS_HINT = 'It was started with the stdio transport, but seems to use NATS. If so, pass --transport nats';
 
-export const NATS_SERVICE_HINT =
-  'To test an ordinary NATS service, start from "touchstone init --template nats-service"';
+const NATS_SERVICE_HINT = 'To test an ordinary NATS service, start from "touchstone init --template nats-service"';
+
+const REPLY_HINT = 'Do not use NATS reply subjects: publish each reply to <TOUCHSTONE_OUT>.<src of the request>';
 
 export const STDIO_HINT =
   'If it reads stdin and writes stdout, pass --transport stdio, or set "transport: stdio" beside its command';
 
 /** Completes a sentence whose subject is the node. */
 export function describeClientError({ kind, subject, detail }: BrokerClientError): string {
+  if (kind === 'publish-refused' && subject?.startsWith(probeInbox(''))) return `${detail}. ${REPLY_HINT}`;
   // Request/reply and JetStream begin with such a subscription too.
   const isService = kind === 'subscribe-refused' && subject?.startsWith('ts.') === false;
   return isService ? `${detail}. ${NATS_SERVICE_HINT}` : detail;

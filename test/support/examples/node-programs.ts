@@ -12,20 +12,21 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 /** The module `kit.cjs`, with the parts of a node that most tests do not care about. */
 const KIT = `
 const { TOUCHSTONE_IN: IN, TOUCHSTONE_OUT: OUT, TOUCHSTONE_DATA_DIR: DATA } = process.env;
+const LOGIN = { servers: process.env.TOUCHSTONE_NATS_URL, user: process.env.TOUCHSTONE_NATS_USER, pass: process.env.TOUCHSTONE_NATS_PASSWORD };
 function reply(connection, { src, dest, body }) {
   const answer = body.type === 'init' ? { type: 'init_ok' } : { type: 'error', code: 10, text: 'no' };
   const envelope = { src: dest, dest: src, body: { ...answer, in_reply_to: body.msg_id } };
   connection.publish(OUT + '.' + src, JSON.stringify(envelope));
 }
 async function serve() {
-  const connection = await require('nats').connect();
+  const connection = await require('nats').connect(LOGIN);
   connection.subscribe(IN, { callback: (_, message) => reply(connection, message.json()) });
   return connection;
 }
 const log = console.log;
-module.exports = { IN, OUT, DATA, reply, serve, log };
+module.exports = { IN, OUT, DATA, LOGIN, reply, serve, log };
 `;
-const IMPORT_KIT = "import fs from 'node:fs'; import { IN, OUT, DATA, reply, serve, log } from '../kit.cjs';";
+const IMPORT_KIT = "import fs from 'node:fs'; import { IN, OUT, DATA, LOGIN, reply, serve, log } from '../kit.cjs';";
 
 /** The source of `node.mjs`, or several files by name. The first is the entry point. */
 export type NodeProgramFiles = string | Record<string, string>;

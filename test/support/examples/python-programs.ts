@@ -15,6 +15,7 @@ export const LINKED_PYTHON = process.env.TOUCHSTONE_TEST_PYTHON ?? PYTHON;
 const KIT = `
 import asyncio, json, os, time, nats
 IN, OUT, EVENTS, DATA = (os.environ['TOUCHSTONE_' + name] for name in ('IN', 'OUT', 'EVENTS', 'DATA_DIR'))
+LOGIN = {key: os.environ['TOUCHSTONE_NATS_' + name] for key, name in dict(servers='URL', user='USER', password='PASSWORD').items()}
 
 def elapsed():
     return time.time() - 1704067200
@@ -27,7 +28,7 @@ async def reply(client, delivery):
     await client.publish(OUT + '.' + message['src'], json.dumps(envelope).encode())
 
 async def start():
-    client = await nats.connect(os.environ['TOUCHSTONE_NATS_URL'])
+    client = await nats.connect(**LOGIN)
     async def on_delivery(delivery):
         await reply(client, delivery)
     await client.subscribe(IN, cb=on_delivery)

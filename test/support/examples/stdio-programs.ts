@@ -1,6 +1,6 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { discardPooledProcesses } from '../../../src/features/simulators/lockstep/pool.js';
 import type { Transport } from '../../../src/hosts/node-api/transport.js';
@@ -34,13 +34,16 @@ export interface StdioScenarioOptions {
 export const STDIO_OPERATIONS = 12;
 
 /** Returns functions that run a program as both nodes of a short scenario, in the simulator or in real time. */
-export function useStdioPrograms() {
+export function useStdioPrograms(...pythonFolders: string[]) {
   const folder = mkdtempSync(join(tmpdir(), 'touchstone-stdio-'));
   const { PYTHONUNBUFFERED, PYTHONPATH, PYTHONDONTWRITEBYTECODE } = process.env;
   beforeAll(() => {
     // The variable would hide a missing flush.
     delete process.env.PYTHONUNBUFFERED;
-    Object.assign(process.env, { PYTHONPATH: STDIO_TESTDATA, PYTHONDONTWRITEBYTECODE: '1' });
+    Object.assign(process.env, {
+      PYTHONPATH: [STDIO_TESTDATA, ...pythonFolders, PYTHONPATH].filter(Boolean).join(delimiter),
+      PYTHONDONTWRITEBYTECODE: '1',
+    });
   });
   afterAll(() => {
     // The worker process goes on to other test files.
@@ -85,8 +88,8 @@ export function useStdioPrograms() {
   return {
     folder,
     simulate: (program: StdioProgram, options?: StdioScenarioOptions) => runInSimulation(open(program, options)),
-    runInRealTime: (program: StdioProgram, options?: StdioScenarioOptions) =>
-      runScenario(open(program, options), { host: { kind: 'nats', broker: 'embedded' }, out: folder }),
+    runInRealTime: (program: StdioProgram, options?: StdioScenarioOptions, broker = 'embedded') =>
+      runScenario(open(program, options), { host: { kind: 'nats', broker }, out: folder }),
   };
 }
 

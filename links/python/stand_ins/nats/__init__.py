@@ -1,11 +1,10 @@
-"""Stands in for nats-py in a simulation. It follows version 2.16, and covers core publish and subscribe."""
+"""Stands in for nats-py in a simulation. It follows version 2.17. See simulated-broker.ts for what it covers."""
 
 from __future__ import annotations
 
 from typing import Any
 
-from touchstone_link import steps
-
+from ._refusing import refusing_getattr
 from .aio.client import Client as NATS
 
 __all__ = ['NATS', 'connect']
@@ -17,7 +16,4 @@ async def connect(servers: str | list[str] = 'nats://localhost:4222', **options:
     return client
 
 
-def __getattr__(name: str) -> object:
-    if name == 'js':
-        steps.refuse_nats_service('uses JetStream')
-    raise AttributeError(f"module 'nats' has no attribute {name!r}")
+__getattr__ = refusing_getattr(__name__)

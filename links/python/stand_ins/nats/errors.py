@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import asyncio
 
+from ._refusing import refusing_getattr
+
 
 class Error(Exception):
     _message = ''
@@ -131,3 +133,6 @@ class NotJSMessageError(Error):
 class MsgAlreadyAckdError(Error):
     def __init__(self, msg: object = None) -> None:
         self._message = f'message was already acknowledged: {msg}'
+
+
+__getattr__ = refusing_getattr(__name__)

@@ -2,6 +2,7 @@ import { delimiter, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Transport } from '../../../hosts/node-api/transport.js';
 import { stdioVariables } from '../../../hosts/stdio/environment.js';
+import { incarnationUser } from '../../../nats/broker.js';
 import { eventSubject, inSubject, outSubject } from '../../../nats/subjects.js';
 import { getOrCreate } from '../../../support/collections.js';
 import { inheritForNode, pickVariables } from '../../../support/inherited-variables.js';
@@ -11,6 +12,7 @@ import { NODE_LINK_FLAGS } from '../../../support/v8-flags.js';
 import { findNativeLink } from '../native/build.js';
 import { findTraceFile } from '../native/call-trace.js';
 import { findNativeProgram, type NativeProgram, type NativeServer } from '../native/program.js';
+import { SIMULATED_BROKER_PORT, SIMULATED_PASSWORD, SIMULATED_RUN } from '../simulated-broker.js';
 import { findTypeScriptLaunch, type TypeScriptLaunch } from './typescript-launch.js';
 import { findWasiLaunch, type WasiLaunch } from './wasi/wasi-launch.js';
 
@@ -114,9 +116,9 @@ function captureEnvironment(inheritEnv: readonly string[]): SharedSettings {
 export function processVariables(transport: Transport, dataFolder: string): Record<string, string> {
   if (transport === 'stdio') return stdioVariables(dataFolder);
   return {
-    TOUCHSTONE_IN: inSubject('sim', 'self', 1),
-    TOUCHSTONE_OUT: outSubject('sim', 'self', 1),
-    TOUCHSTONE_EVENTS: eventSubject('sim', 'self', 1),
+    TOUCHSTONE_IN: inSubject(SIMULATED_RUN, 'self', 1),
+    TOUCHSTONE_OUT: outSubject(SIMULATED_RUN, 'self', 1),
+    TOUCHSTONE_EVENTS: eventSubject(SIMULATED_RUN, 'self', 1),
     TOUCHSTONE_DATA_DIR: dataFolder,
   };
 }
@@ -124,11 +126,15 @@ export function processVariables(transport: Transport, dataFolder: string): Reco
 /** Without a URL, a real NATS client would connect to its default broker. No client can parse this one. */
 export const UNLINKED_NATS_URL = 'nats://[simulated';
 
-/** Returns the variables that a link sets for an incarnation. Programs may parse the URL, but the link ignores it. */
+/** Returns the variables that a link sets for an incarnation. Programs may parse the URL, but it names no real host. */
 export function incarnationVariables(transport: Transport, node: string, dataFolder: string): Record<string, string> {
   return {
     ...processVariables(transport, dataFolder),
     TOUCHSTONE_NODE: node,
-    ...(transport === 'nats' && { TOUCHSTONE_NATS_URL: 'nats://simulated.invalid:4222' }),
+    ...(transport === 'nats' && {
+      TOUCHSTONE_NATS_URL: `nats://simulated.invalid:${SIMULATED_BROKER_PORT}`,
+      TOUCHSTONE_NATS_USER: incarnationUser('self', 1),
+      TOUCHSTONE_NATS_PASSWORD: SIMULATED_PASSWORD,
+    }),
   };
 }

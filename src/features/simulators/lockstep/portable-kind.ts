@@ -1,3 +1,4 @@
+import { BROKER_FACTS } from '../simulated-broker.js';
 import { incarnationVariables } from './environment.js';
 import type { LinkedNode, LinkKind } from './link-kind.js';
 import { refuseBusyGoroutine, refuseUnlinkedProgram, refuseUnsupported, refuseWrapper } from './refusal.js';
@@ -13,7 +14,8 @@ export function createPortableKind(node: LinkedNode): LinkKind {
     stallsThreads: false,
     boot(seed, stalls, dataFolder) {
       const env = incarnationVariables(command.transport, context.node, dataFolder);
-      return Buffer.from(JSON.stringify({ seed, env, stalls }));
+      const broker = command.transport === 'nats' ? BROKER_FACTS : undefined;
+      return Buffer.from(JSON.stringify({ seed, env, stalls, broker }));
     },
     refuse: (frame) => refuseUnsupported(command, output.decode(frame), frame.words.slice(1)),
     refuseUnlinked: (end) => refuseUnlinkedProgram(command, end, output.collectTail()),

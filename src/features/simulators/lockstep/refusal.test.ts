@@ -17,10 +17,3 @@ test('suggests NATS only if the link says that a stdio program uses it', () => {
   expect(refuseUnsupported(link, text, ['nats']).message).toContain('pass --transport nats');
   expect(refuseUnsupported(link, text, []).message).not.toContain('pass --transport nats');
 });
-
-test('a NATS service is sent to the template, and not to a broker that would deny it', () => {
-  const error = refuseUnsupported({ command: ['node', 'a.js'], transport: 'nats' }, 'it uses JetStream', ['service']);
-  expect(error.message).toContain('init --template nats-service');
-  expect(error.message).not.toContain('--sim');
-  expect(error.runsInRealTime).toBe(false);
-});

@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import type { Transport } from '../../../hosts/node-api/transport.js';
 import { LinkLimitError, NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
-import { NATS_HINT, NATS_SERVICE_HINT, STDIO_HINT } from '../../../hosts/stdio/transport-hints.js';
+import { NATS_HINT, STDIO_HINT } from '../../../hosts/stdio/transport-hints.js';
 import { isWasmFile } from '../../../support/executable-check.js';
 import type { ProcessEnd } from './monitor.js';
 
@@ -40,11 +40,6 @@ function formatRefusal({ command }: UserProgram, why: string): string {
 
 /** Explains a link's `unsupported` frame. Its arguments, `wanted`, name the transports that the program may expect. */
 export function refuseUnsupported(link: UserProgram, text: string, wanted: readonly string[]): NotSimulableError {
-  if (wanted.includes('service'))
-    return new NotSimulableError(
-      `${formatRefusal(link, text)}\nA node cannot do that on a broker either. ${NATS_SERVICE_HINT}.`,
-      false,
-    );
   if (wanted.includes('nats') && link.transport === 'stdio') return refuseProgram(link, text, `${NATS_HINT}.`);
   if (wanted.includes('stdin') && link.transport !== 'stdio') return refuseProgram(link, text, `${STDIO_HINT}.`);
   return refuseInLanguageLink(link, text);

@@ -11,6 +11,7 @@ import type { BrokerSession, PublishedMessage } from '../../../nats/embedded-bro
 import { eventSubject, inSubject, nodeSubjectPatterns, outSubject, parseNodeSubject } from '../../../nats/subjects.js';
 import type { OrderClaims } from '../../../run/relay/publication.js';
 import type { SocketInput, SocketOutput } from '../network/packets.js';
+import { BROKER_FACTS, SIMULATED_BROKER_PORT, SIMULATED_PASSWORD, SIMULATED_RUN } from '../simulated-broker.js';
 import { acceptBrokerSocket, type SimulatedBrokerSocket } from './broker-socket.js';
 
 /**
@@ -27,23 +28,20 @@ export interface NodeBroker {
   hasSubscribed(): boolean;
 }
 
-const RUN = 'sim';
-/** NATS's own port is avoided, so that a node that ignores TOUCHSTONE_NATS_URL does not pass here and fail on a broker. */
-const ADDRESS = { host: '127.0.0.1', port: 14222 };
-const PASSWORD = 'simulated';
+const ADDRESS = { host: '127.0.0.1', port: SIMULATED_BROKER_PORT };
 const LINE_END = Buffer.from('\r\n');
 
 export function createNodeBroker(context: IncarnationContext, receive: (input: SocketInput) => void): NodeBroker {
   const { node, incarnation } = context;
   const router = createNodeRouter(context);
   const harness = subscribeHarness(router, onPublished);
-  const subject = inSubject(RUN, node, incarnation);
+  const subject = inSubject(SIMULATED_RUN, node, incarnation);
   const sockets = new Map<number, SimulatedBrokerSocket>();
   const waiting: PublishedMessage[] = [];
   let hasSubscribed = false;
 
   function onPublished({ subject, chunk, start, headerSize, size }: PublishedMessage): void {
-    const source = parseNodeSubject(RUN, subject)!;
+    const source = parseNodeSubject(SIMULATED_RUN, subject)!;
     const payload = Buffer.from(chunk.subarray(start + headerSize, start + size));
     const order = parseOrderHeaders(chunk.toString('latin1', start, start + headerSize));
     if (source.kind === 'ev') context.report(payload, order);
@@ -67,7 +65,7 @@ export function createNodeBroker(context: IncarnationContext, receive: (input: S
   function connect(id: number): void {
     const socket = acceptBrokerSocket((segment) => context.after(0, () => receive({ id, ...segment })));
     sockets.set(id, socket);
-    const info = { serverId: RUN, port: ADDRESS.port, clientId: sockets.size, clientHost: ADDRESS.host };
+    const info = { serverId: SIMULATED_RUN, port: ADDRESS.port, clientId: sockets.size, clientHost: ADDRESS.host };
     openBrokerSession(socket, router, formatServerInfo(router, info));
   }
 
@@ -75,10 +73,10 @@ export function createNodeBroker(context: IncarnationContext, receive: (input: S
     variables: {
       TOUCHSTONE_NATS_URL: `nats://${ADDRESS.host}:${ADDRESS.port}`,
       TOUCHSTONE_NATS_USER: incarnationUser(node, incarnation),
-      TOUCHSTONE_NATS_PASSWORD: PASSWORD,
+      TOUCHSTONE_NATS_PASSWORD: SIMULATED_PASSWORD,
       TOUCHSTONE_IN: subject,
-      TOUCHSTONE_OUT: outSubject(RUN, node, incarnation),
-      TOUCHSTONE_EVENTS: eventSubject(RUN, node, incarnation),
+      TOUCHSTONE_OUT: outSubject(SIMULATED_RUN, node, incarnation),
+      TOUCHSTONE_EVENTS: eventSubject(SIMULATED_RUN, node, incarnation),
     },
     accept(output) {
       if (output.kind === 'connect' && output.to.host === ADDRESS.host && output.to.port === ADDRESS.port)
@@ -94,7 +92,7 @@ export function createNodeBroker(context: IncarnationContext, receive: (input: S
       const chunk = Buffer.concat([header, payload, LINE_END]);
       waiting.push({
         subject,
-        reply: '',
+        reply: hasSubscribed || waiting.length > 0 ? '' : BROKER_FACTS.firstReply,
         chunk,
         start: 0,
         headerSize: header.length,
@@ -107,9 +105,9 @@ export function createNodeBroker(context: IncarnationContext, receive: (input: S
 }
 
 function createNodeRouter({ node, incarnation, after, misbehaved }: IncarnationContext): BrokerRouter {
-  const { publish, subscribe } = incarnationPermissions(RUN, node, incarnation);
+  const { publish, subscribe } = incarnationPermissions(SIMULATED_RUN, node, incarnation);
   const user = incarnationUser(node, incarnation);
-  const users = [{ user, password: PASSWORD, publish: { allow: publish }, subscribe: { allow: subscribe } }];
+  const users = [{ user, password: SIMULATED_PASSWORD, publish: { allow: publish }, subscribe: { allow: subscribe } }];
   return createBrokerRouter(
     { ...DEFAULT_BROKER_OPTIONS, ...ADDRESS, users },
     (error) => error.user === user && misbehaved(describeClientError(error)),
@@ -132,7 +130,7 @@ function subscribeHarness(router: BrokerRouter, onMessage: (message: PublishedMe
     pauseReading() {},
     resumeReading() {},
   };
-  for (const subject of nodeSubjectPatterns(RUN))
+  for (const subject of nodeSubjectPatterns(SIMULATED_RUN))
     router.subscribe({
       session,
       subject,

@@ -4,15 +4,12 @@ import { withNodeCommand } from '../../../../src/scenario/overrides.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { printedLines, storedEvents, useNodePrograms } from '../../../support/examples/node-programs.js';
 
-const { simulate, printed } = useNodePrograms();
+const { simulate } = useNodePrograms();
 
-describe.each([
-  ['nats', ['BAD_PAYLOAD', 'CONNECTION_DRAINING', 'CONNECTION_CLOSED', 'TIMEOUT']],
-  ['@nats-io/transport-node', ['TypeError', 'DrainingConnectionError', 'ClosedConnectionError', 'TimeoutError']],
-])('%s', (name, [badPayload, draining, closed, timeout]) => {
+describe.each(['nats', '@nats-io/transport-node'])('%s', (name) => {
   const connect = `
     import { connect, headers } from '${name}';
-    const connection = await connect({ servers: process.env.TOUCHSTONE_NATS_URL });`;
+    const connection = await connect(LOGIN);`;
 
   test('delivers to an iterator, and publishes bytes with headers', () => {
     const result = simulate(`${connect}
@@ -35,25 +32,6 @@ describe.each([
       seq: 1,
       seen: 1,
     });
-  });
-
-  test('drains and closes, and fails with the errors of the package', () => {
-    const lines = printed(`${connect}
-      const describe = (error) => log(error.code ?? error.name);
-      const attempt = (call) => { try { call(); } catch (error) { describe(error); } };
-      await new Promise((done) => connection.subscribe('other', { timeout: 5, callback: (error) => done(describe(error)) }));
-      const once = connection.subscribe(IN, { max: 1, callback: (_, message) => reply(connection, message.json()) });
-      await once.closed;
-      log(once.getReceived(), once.isClosed());
-      attempt(() => connection.publish(OUT + '.n1', {}));
-      const loops = [connection.status(), connection.subscribe(IN)].map(async (items) => { for await (const _ of items); });
-      const drained = connection.drain();
-      attempt(() => connection.subscribe(IN));
-      await Promise.all([drained, ...loops]);
-      log(await connection.closed(), connection.isClosed());
-      attempt(() => connection.publish(OUT + '.n1', '{}'));
-      process.on('exit', () => log('exit'));`);
-    expect(lines).toEqual([timeout, '1 true', badPayload, draining, 'undefined true', closed, 'exit']);
   });
 });
 

@@ -23,9 +23,20 @@ test.each([
   ["await navigator.locks.request('a', log)", 'uses the Web Locks API'],
   ["new CompressionStream('gzip')", 'uses the thread pool for a CompressionStream'],
   ["new (await import('node:zlib')).ZipBuffer()", 'uses a ZIP archive'],
+  ["new (await import('node:zlib')).Gzip()", 'uses the thread pool for zlib.Gzip()'],
+  ["new Blob(['a']).stream()", 'uses real timers in Blob.stream()'],
+  ["(await import('node:vm')).runInNewContext('Date.now()')", 'creates a vm context, which has the real clock,'],
+  [
+    "(await import('node:crypto')).createECDH('prime256v1').generateKeys()",
+    'uses unseeded randomness in generateKeys()',
+  ],
+  [
+    "(await import('node:crypto')).sign('sha256', Buffer.of(), { key: Buffer.from('30310201010420' + '11'.repeat(32) + 'a00a06082a8648ce3d030107', 'hex'), format: 'der', type: 'sec1' })",
+    'uses unseeded randomness to sign with a key of type ec',
+  ],
   ["await fs.promises.writeFile(import.meta.dirname + '/state', '')", 'outside TOUCHSTONE_DATA_DIR,'],
-  ["(await serve()).request(OUT + '.n2')", 'uses NATS request/reply'],
-  ['(await serve()).jetstream()', 'uses JetStream'],
+  ["(await serve()).request(OUT + '.n2')", 'uses "request" of a NATS connection'],
+  ['(await serve()).jetstream()', 'uses "jetstream" of a NATS connection'],
 ])('refuses %s with file and line, even if the node catches exceptions', (call, reason) => {
   expect(() => simulate(`\ntry { ${call}; } catch {}\nawait serve();`)).toThrow(`${reason} at node.mjs:2.`);
 });

@@ -13,7 +13,7 @@ test('holds deliveries until the program subscribes, and yields them through `me
     from nats.aio.msg import Msg
     async def main():
         client = Client()
-        await client.connect(servers=[os.environ['TOUCHSTONE_NATS_URL']], max_reconnect_attempts=0, name='n')
+        await client.connect(**LOGIN, max_reconnect_attempts=0, name='n')
         await asyncio.sleep(0.01)
         async for delivery in (await client.subscribe(IN)).messages:
             print(isinstance(delivery, Msg), delivery.subject == IN, delivery.headers, json.loads(delivery.data)['body']['type'])
@@ -27,7 +27,7 @@ test('times out in `next_msg`, and calls the callbacks when it is drained', asyn
     async def main():
         async def closed(): print('closed')
         async def disconnected(): print('disconnected')
-        async with await nats.connect(closed_cb=closed, disconnected_cb=disconnected) as client:
+        async with await nats.connect(**LOGIN, closed_cb=closed, disconnected_cb=disconnected) as client:
             subscription = await client.subscribe(IN)
             try:
                 while True:
@@ -46,7 +46,7 @@ test('times out in `next_msg`, and calls the callbacks when it is drained', asyn
 test('logs an exception in a callback and continues, as nats-py does', async () => {
   const lines = printed(`
     async def main():
-        client = await nats.connect()
+        client = await nats.connect(**LOGIN)
         async def on_delivery(delivery):
             await reply(client, delivery)
             raise ValueError('delivery ' + delivery.header['Ts-Delivery'])

@@ -7,17 +7,20 @@ import inspect
 import logging
 import os
 from collections.abc import Awaitable, Callable
-from typing import Any, NoReturn
-from urllib.parse import ParseResult, quote, urlparse
+from typing import Any
+from urllib.parse import ParseResult, urlparse
 
 from touchstone_link import channel, event_loop, steps
 
 from .. import errors
+from .._options import require_usual_connection
+from .._refusing import Refusing, refusing_getattr
 from ..nuid import NUID
 from .msg import Msg
 from .subscription import DEFAULT_SUB_PENDING_BYTES_LIMIT, DEFAULT_SUB_PENDING_MSGS_LIMIT, Subscription
 
-__version__ = '2.16.0'
+__version__ = '2.17.0'
+__lang__ = 'python3'
 
 Callback = Callable[[], Awaitable[None]]
 ErrorCallback = Callable[[Exception], Awaitable[None]]
@@ -27,11 +30,12 @@ DEFAULT_DRAIN_TIMEOUT = 30
 
 # nats-py makes the publisher wait when its buffer is full.
 _MAX_UNSENT_FRAMES = 10_000
-_UNSIMULATED_ATTRIBUTES = ('client_ip', 'connected_server_version', 'force_reconnect', 'server_pool', 'set_server_pool')
 _ORDER_HEADERS = ('Ts-Seq', 'Ts-Seen')
-_SERVER_URL = urlparse('nats://simulator.invalid:4222')
+# Room for the order headers and the lines around them.
+_ORDER_BYTES = 64
 _logger = logging.getLogger(__name__)
 _subscriptions: list[Subscription] = []  # of all clients
+_has_delivered = False
 
 
 async def _log_error(error: Exception) -> None:
@@ -39,32 +43,63 @@ async def _log_error(error: Exception) -> None:
 
 
 def _dispatch_deliveries() -> None:
-    while steps.deliveries and (receivers := [each for each in _subscriptions if each._accepts_messages()]):
+    """The first delivery waits for a subscription, as the harness resends it until then. A later one would be lost."""
+    global _has_delivered
+    while steps.deliveries:
+        receivers = [each for each in _subscriptions if each._accepts_messages()]
+        if not (receivers or _has_delivered):
+            return
         number, data = steps.deliveries.popleft()
+        reply = '' if _has_delivered else steps.broker['firstReply']
+        _has_delivered = True
         for subscription in receivers:
             client = subscription._client
             client.stats['in_msgs'] += 1
             client.stats['in_bytes'] += len(data)
             headers = {'Ts-Delivery': number}
-            subscription._receive(client.msg_class(client, subscription.subject, '', data, headers, subscription._id))
+            subscription._receive(
+                client.msg_class(
+                    _client=client,
+                    subject=subscription.subject,
+                    reply=reply,
+                    data=data,
+                    headers=headers,
+                    _sid=subscription._id,
+                )
+            )
 
 
-def _validate_subject(subject: str) -> None:
-    if not subject or any(character in subject for character in ' \t\r\n'):
-        raise errors.BadSubjectError
+def _is_plain_name(name: object) -> bool:
+    """Whether this is one short token, which means nothing special to any client or broker."""
+    return (
+        isinstance(name, str) and name.isascii() and 0 < len(name) <= 200 and f'_{name}'.replace('-', '').isidentifier()
+    )
 
 
-def _format_order(headers: dict[str, str] | None) -> str:
-    """Returns the SEQ and SEEN arguments of a frame. Like nats-py, it fails on a value that is not a string."""
-    if not headers:
+def _format_claim(headers: dict[str, str], name: str) -> str:
+    if name not in headers:
+        return '-'
+    text = headers[name].strip()
+    return text if str.isdecimal(text) and text.isascii() and len(text) <= 10 else 'invalid'
+
+
+def _format_order(headers: dict[str, str] | None, spare_bytes: int) -> str:
+    """Returns the SEQ and SEEN arguments of a frame. Refuses headers that the broker may reject or act on."""
+    if headers is None:
         return '- -'
-    seq, seen = headers.get('Ts-Seq', '-'), headers.get('Ts-Seen', '-')
-    if str.isdecimal(seq) and str.isdecimal(seen) and (order := f'{seq} {seen}').isascii():
-        return order
-    return ' '.join(quote(headers[name].strip()) or 'empty' if name in headers else '-' for name in _ORDER_HEADERS)
+    spare_bytes -= _ORDER_BYTES
+    for name in headers:
+        if name not in _ORDER_HEADERS:
+            value = headers[name].strip()  # Like nats-py, this fails on a value that is not a string.
+            if not _is_plain_name(name) or name.lower().startswith('nats-') or not isinstance(value, str):
+                steps.refuse(f'publishes the header {name!r}')
+            spare_bytes -= len(f'{name}: {value}\r\n'.encode())
+    if spare_bytes < 0:
+        steps.refuse("publishes a message whose headers may exceed the broker's max_payload")
+    return f'{_format_claim(headers, "Ts-Seq")} {_format_claim(headers, "Ts-Seen")}'
 
 
-class Client:
+class Client(Refusing):
     msg_class = Msg
 
     DISCONNECTED, CONNECTED, CLOSED, RECONNECTING, CONNECTING, DRAINING_SUBS, DRAINING_PUBS = range(7)
@@ -73,10 +108,10 @@ class Client:
     is_connecting = is_reconnecting = False
     last_error: Exception | None = None
     client_id = 1
-    max_payload = 8 * 1024 * 1024  # as on Touchstone's broker
 
     def __init__(self) -> None:
-        self.options: dict[str, Any] = {}
+        self.max_payload = steps.broker['info']['max_payload'] if steps.broker else 0
+        self._drain_timeout = DEFAULT_DRAIN_TIMEOUT
         self.stats = dict.fromkeys(('in_msgs', 'out_msgs', 'in_bytes', 'out_bytes', 'reconnects', 'errors_received'), 0)
         self._status = Client.DISCONNECTED
         self._error_cb: ErrorCallback = _log_error
@@ -102,18 +137,21 @@ class Client:
         closed_cb: Callback | None = None,
         discovered_server_cb: Callback | None = None,
         reconnected_cb: Callback | None = None,
+        *others: object,
         **options: Any,
     ) -> None:
-        """Connects to the simulator. Addresses, credentials and the options for reconnecting have no effect."""
+        steps.uses_nats = True
         for callback in error_cb, disconnected_cb, closed_cb, discovered_server_cb, reconnected_cb:
             if callback and not inspect.iscoroutinefunction(callback):
                 raise errors.InvalidCallbackTypeError
-        self.options = {'drain_timeout': DEFAULT_DRAIN_TIMEOUT, **options}
+        if others:
+            steps.refuse('passes connect() options without their names')
+        require_usual_connection(servers, **options)
+        self._drain_timeout = options.get('drain_timeout', DEFAULT_DRAIN_TIMEOUT)
         self._error_cb = error_cb or _log_error
         self._close_callbacks = [callback for callback in (disconnected_cb, closed_cb) if callback]
         await asyncio.sleep(0)
         self._status = Client.CONNECTED
-        steps.uses_nats = True
 
     async def subscribe(
         self,
@@ -125,10 +163,15 @@ class Client:
         pending_msgs_limit: int = DEFAULT_SUB_PENDING_MSGS_LIMIT,
         pending_bytes_limit: int = DEFAULT_SUB_PENDING_BYTES_LIMIT,
     ) -> Subscription:
-        _validate_subject(subject)
         self._require_subscribable()
+        if not self.is_connected:
+            steps.refuse('subscribes before it has connected')
         if subject != os.environ['TOUCHSTONE_IN']:
-            steps.refuse_nats_service(f'subscribes to {subject!r}', 'a node may subscribe only to TOUCHSTONE_IN')
+            steps.refuse(f'subscribes to {subject!r}', 'a node may subscribe only to TOUCHSTONE_IN')
+        if queue and (not _is_plain_name(queue) or queue == steps.broker['reservedQueue']):
+            steps.refuse(f'joins the queue group {queue!r}')
+        if len(_subscriptions) >= steps.broker['maxSubscriptions']:
+            steps.refuse(f'subscribes more than {len(_subscriptions)} times')
         if future is not None:
             steps.refuse('subscribes with a future')
         if queue and any(other.queue == queue and other._accepts_messages() for other in _subscriptions):
@@ -144,18 +187,19 @@ class Client:
     async def publish(
         self, subject: str, payload: bytes = b'', reply: str = '', headers: dict[str, str] | None = None
     ) -> None:
-        prefix = self._frame_prefixes.get(subject) or self._route(subject)
         if self._status == Client.CLOSED:
             raise errors.ConnectionClosedError
         if self._status == Client.DRAINING_PUBS:
             raise errors.ConnectionDrainingError
         if self._status == Client.DISCONNECTED:
             raise errors.OutboundBufferLimitError
+        prefix = self._frame_prefixes.get(subject) or self._route(subject)
         if len(payload) > self.max_payload:
             raise errors.MaxPayloadError
         if reply:
             steps.refuse('publishes with a reply subject')
-        frame = channel.encode(f'{prefix} {_format_order(headers)}'.encode(), payload)
+        order = _format_order(headers, self.max_payload - len(payload))
+        frame = channel.encode(f'{prefix} {order}'.encode(), payload)
         self.stats['out_msgs'] += 1
         self.stats['out_bytes'] += len(payload)
         # nats-py only buffers here, and another task writes to the socket. So a publication leaves after whatever the
@@ -186,7 +230,7 @@ class Client:
         drained = asyncio.gather(*(each._drain() for each in self._own_subscriptions() if not each._is_closed))
         self._status = Client.DRAINING_SUBS
         try:
-            await asyncio.wait_for(drained, self.options['drain_timeout'])
+            await asyncio.wait_for(drained, self._drain_timeout)
         except asyncio.TimeoutError:
             await self._error_cb(errors.DrainTimeoutError())
         except asyncio.CancelledError:
@@ -211,16 +255,6 @@ class Client:
     def new_inbox(self) -> str:
         return f'_INBOX.{NUID().next().decode()}'
 
-    def request(self, *_args: object, **_kwargs: object) -> NoReturn:
-        steps.refuse_nats_service(
-            'uses NATS request/reply', 'a node must publish to TOUCHSTONE_OUT and match replies by in_reply_to'
-        )
-
-    def jetstream(self, **_options: object) -> NoReturn:
-        steps.refuse_nats_service('uses JetStream')
-
-    jsm = jetstream
-
     @property
     def is_closed(self) -> bool:
         return self._status == Client.CLOSED
@@ -239,11 +273,11 @@ class Client:
 
     @property
     def connected_url(self) -> ParseResult | None:
-        return _SERVER_URL if self.is_connected else None
+        return self.servers[0] if self.is_connected else None
 
     @property
     def servers(self) -> list[ParseResult]:
-        return [_SERVER_URL]
+        return [urlparse(os.environ['TOUCHSTONE_NATS_URL'])]
 
     @property
     def discovered_servers(self) -> list[ParseResult]:
@@ -253,21 +287,15 @@ class Client:
     def pending_data_size(self) -> int:
         return sum(map(len, self._unsent))
 
-    def __getattr__(self, name: str) -> object:
-        if name in _UNSIMULATED_ATTRIBUTES:
-            steps.refuse(f'uses Client.{name} of nats-py')
-        raise AttributeError(f'{type(self).__name__!r} object has no attribute {name!r}')
-
     def _route(self, subject: str) -> str:
         """Returns the words that start a frame for this subject."""
-        _validate_subject(subject)
         out = os.environ['TOUCHSTONE_OUT'] + '.'
         if subject == os.environ['TOUCHSTONE_EVENTS']:
             prefix = 'event'
-        elif subject.startswith(out) and subject != out:
-            prefix = f'send {quote(subject[len(out) :])}'
+        elif isinstance(subject, str) and subject.startswith(out) and _is_plain_name(subject[len(out) :]):
+            prefix = f'send {subject[len(out) :]}'
         else:
-            steps.refuse_nats_service(
+            steps.refuse(
                 f'publishes to {subject!r}', 'a node may publish only to TOUCHSTONE_OUT.<dest> and TOUCHSTONE_EVENTS'
             )
         self._frame_prefixes[subject] = prefix
@@ -288,3 +316,6 @@ class Client:
 
     def _report_soon(self, error: Exception) -> None:
         self._error_tasks.append(asyncio.ensure_future(self._error_cb(error), loop=asyncio.get_running_loop()))
+
+
+__getattr__ = refusing_getattr(__name__)

@@ -1,6 +1,7 @@
 """The deprecated exceptions of nats-py."""
 
 from .. import errors
+from .._refusing import refusing_getattr
 
 
 class NatsError(errors.Error): ...
@@ -61,3 +62,6 @@ class ErrAuthorization(errors.AuthorizationError): ...
 
 
 class ErrNoServers(errors.NoServersError): ...
+
+
+__getattr__ = refusing_getattr(__name__)

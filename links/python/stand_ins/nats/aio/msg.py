@@ -4,17 +4,23 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from touchstone_link import steps
+
 from .. import errors
+from .._refusing import RefusedClassAttribute, Refusing, refusing_getattr
 
 
 @dataclass
-class Msg:
+class Msg(Refusing):
     _client: object
     subject: str = ''
     reply: str = ''
     data: bytes = b''
     headers: dict[str, str] | None = None
     _sid: int | None = None
+
+    Ack = RefusedClassAttribute()
+    Metadata = RefusedClassAttribute()
 
     @property
     def header(self) -> dict[str, str] | None:
@@ -26,11 +32,10 @@ class Msg:
             raise errors.Error('sid not set')
         return self._sid
 
-    # Touchstone's deliveries have no reply subject, so these methods fail on a broker too.
     async def respond(self, data: bytes) -> None:
+        if self.reply:
+            steps.refuse('publishes to a NATS reply subject')
         raise errors.Error('no reply subject available')
 
-    async def ack(self, *_args: object, **_kwargs: object) -> None:
-        raise errors.NotJSMessageError
 
-    ack_sync = nak = in_progress = term = ack
+__getattr__ = refusing_getattr(__name__)

@@ -8,6 +8,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable
 from typing import TYPE_CHECKING
 
 from .. import errors
+from .._refusing import Refusing, refusing_getattr
 from .msg import Msg
 
 if TYPE_CHECKING:
@@ -17,7 +18,7 @@ DEFAULT_SUB_PENDING_MSGS_LIMIT = 512 * 1024
 DEFAULT_SUB_PENDING_BYTES_LIMIT = 128 * 1024 * 1024
 
 
-class Subscription:
+class Subscription(Refusing):
     def __init__(
         self,
         client: Client,
@@ -98,7 +99,7 @@ class Subscription:
         self.delivered += 1
         size = len(message.data)
         if self._pending.full() or 0 < self._pending_bytes_limit <= self.pending_bytes + size:
-            self._client._report_soon(errors.SlowConsumerError(self.subject, '', self._id, self))
+            self._client._report_soon(errors.SlowConsumerError(self.subject, message.reply, self._id, self))
         else:
             self.pending_bytes += size
             self._pending.put_nowait(message)
@@ -113,12 +114,13 @@ class Subscription:
         try:
             while not self._is_exhausted():
                 message = await self._pending.get()
+                self.pending_bytes -= len(message.data)
                 try:
                     await callback(message)
                 except Exception as error:
                     await self._client._error_cb(error)
                 finally:
-                    self._consume(message)
+                    self._pending.task_done()
         except asyncio.CancelledError:
             pass
 
@@ -155,3 +157,6 @@ class _MessageIterator:
             raise StopAsyncIteration
         finally:
             getter.cancel()
+
+
+__getattr__ = refusing_getattr(__name__)

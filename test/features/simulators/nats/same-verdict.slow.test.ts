@@ -1,0 +1,92 @@
+/**
+ * A node gets the same verdict on nats-server, on the embedded broker and in the simulator.
+ *
+ * Each file in testdata/nodes is a node, which asserts what it expects of its client. Its first comments may state:
+ *
+ *     Fails: TEXT      Every host reports a violation with this text. Otherwise the node must pass.
+ *     Refused: TEXT    The portable simulator refuses it with this text, so the native one decides. Otherwise it must stay portable.
+ *     Only: PACKAGE    It runs only with this JavaScript client.
+ */
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
+import { findNatsServer } from '../../../../src/nats/find-server.js';
+import { tryLaunchers } from '../../../../src/run/launcher.js';
+import type { RunResult } from '../../../../src/run/result.js';
+import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
+import { PYTHON, probeLanguages } from '../../../support/examples/languages.js';
+import { summarizeStdioRun, useStdioPrograms } from '../../../support/examples/stdio-programs.js';
+import { probeProgram, testUnlessMissing } from '../../../support/external-programs.js';
+import { probeNativeLink } from '../../../support/native-link.js';
+
+const TESTDATA = join(PACKAGE_ROOT, 'test/features/simulators/nats/testdata');
+const { folder, simulate, runInRealTime } = useStdioPrograms(TESTDATA);
+const MISSING_HOSTS = [probeNativeLink(), findNatsServer() === undefined ? 'needs nats-server' : undefined];
+const READ = { client: 'c1', at: 'n1', do: { balance: {} } };
+
+async function expectSameVerdict(command: string[], { fails, refused }: Record<string, string | undefined>) {
+  const scenario = {
+    nodes: { count: 1, run: { command, transport: 'nats' } },
+    workload: undefined,
+    steps: [READ, READ],
+  };
+  const program = { file: command[0]! };
+  const summarize = (result: RunResult) => {
+    const { violations, succeeded, broken } = summarizeStdioRun(result);
+    const rules = [...new Set(violations.map((violation) => violation.split(':')[0]))];
+    expect(violations.join('\n')).toEqual(fails === undefined ? '' : expect.stringContaining(fails));
+    return { rules, ...(fails === undefined && { succeeded, broken }) };
+  };
+  const notices: string[] = [];
+  const simulated = tryLaunchers(
+    {},
+    (simulator) => simulate(program, { scenario: { ...scenario, simulator } }),
+    (notice) => notices.push(notice),
+  );
+  discardPooledProcesses();
+  expect(notices).toEqual(refused === undefined ? [] : [expect.stringContaining(refused)]);
+  const verdict = summarize(simulated);
+  if (fails === undefined) expect(verdict).toEqual({ rules: [], succeeded: 2, broken: undefined });
+  for (const broker of ['embedded', 'server'])
+    expect({ broker, ...summarize(await runInRealTime(program, { scenario }, broker)) }).toEqual({
+      broker,
+      ...verdict,
+    });
+}
+
+for (const name of readdirSync(join(TESTDATA, 'nodes'))) {
+  const file = join(TESTDATA, 'nodes', name);
+  const source = readFileSync(file, 'utf8');
+  const [fails, refused, only] = ['Fails', 'Refused', 'Only'].map(
+    (key) => new RegExp(`^(?:#|//) ${key}: (.*)`, 'm').exec(source)?.[1],
+  );
+  if (name.endsWith('.py')) {
+    const missing = source.includes('nats.client')
+      ? [probeProgram('nats-core', PACKAGE_ROOT, PYTHON, '-c', 'import nats.client')]
+      : [];
+    testUnlessMissing(
+      ...MISSING_HOSTS,
+      ...probeLanguages('python'),
+      ...missing,
+    )(name, () => expectSameVerdict([PYTHON, file], { fails, refused }));
+    continue;
+  }
+  for (const client of only === undefined ? ['nats', '@nats-io/transport-node'] : [only])
+    testUnlessMissing(...MISSING_HOSTS)(`${name} with ${client}`, () =>
+      expectSameVerdict([process.execPath, file, client], { fails, refused }),
+    );
+}
+
+testUnlessMissing(...MISSING_HOSTS, ...probeLanguages('go'))('node.go', async () => {
+  const binary = join(folder, 'node');
+  // The module of this example requires the client.
+  execFileSync('go', ['build', '-o', binary, join(TESTDATA, 'node.go')], {
+    cwd: join(PACKAGE_ROOT, 'examples/mutex-ledger/go'),
+  });
+  await expectSameVerdict([binary], { refused: 'without connecting to the simulator' });
+  await expectSameVerdict([binary, 'news'], {
+    refused: 'without connecting to the simulator',
+    fails: 'tried to subscribe to "news"',
+  });
+});

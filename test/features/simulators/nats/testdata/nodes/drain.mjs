@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { setTimeout } from 'node:timers/promises';
+import { connect, EVENTS, IN, isVersion2, reply, serve } from '../nats-kit.mjs';
+
+const hasCode = (code, name) => (error) => (isVersion2 ? error.code === code : error.name === name);
+const first = await connect();
+assert.throws(() => first.publish(EVENTS, {}), hasCode('BAD_PAYLOAD', 'TypeError'));
+const once = first.subscribe(IN, { max: 1 });
+const init = (await Array.fromAsync(once))[0];
+assert.deepEqual([once.getReceived(), once.getProcessed(), once.isClosed()], [1, 1, true]);
+await assert.rejects(Array.fromAsync(once), hasCode('BAD API', 'InvalidOperationError'));
+await assert.rejects(once.drain(), hasCode('SUB_CLOSED', 'InvalidOperationError'));
+const unread = first.subscribe(IN);
+const withCallback = first.subscribe(IN, { callback() {} });
+const changes = Array.fromAsync(first.status());
+const drained = first.drain();
+assert.throws(() => first.subscribe(IN), hasCode('CONNECTION_DRAINING', 'DrainingConnectionError'));
+await drained;
+assert.equal(await first.closed(), undefined);
+assert.equal(first.info, undefined);
+assert.deepEqual([unread.isClosed(), withCallback.isClosed()], [false, true]);
+assert.deepEqual(await Promise.race([changes, setTimeout(20, 'open')]), isVersion2 ? 'open' : [{ type: 'close' }]);
+assert.throws(() => first.publish(EVENTS, '{}'), hasCode('CONNECTION_CLOSED', 'ClosedConnectionError'));
+const nc = await connect();
+const served = serve(nc);
+reply(nc, init);
+await served;

@@ -1,0 +1,10 @@
+# Refused: uses Client.request of nats-py
+# Fails: tried to subscribe to "_INBOX.
+from nats_kit import *
+
+async def main():
+    nc = await connect()
+    await raises(nats.errors.Error, nc.request(OUT + '.n1', b'{}', timeout=0.01))
+    await serve(nc)
+
+run(main)

@@ -1,0 +1,8 @@
+// Only: nats
+// Refused: passes subscribe() the option "queue" with an unusual value
+// Fails: tried to subscribe
+import { connect, IN, serve } from '../nats-kit.mjs';
+
+const nc = await connect();
+nc.subscribe(IN, { queue: '_sys_', callback() {} });
+await serve(nc);

@@ -1,0 +1,7 @@
+// Only: @nats-io/transport-node
+// Refused: passes subscribe() the option "slow"
+import { connect, IN, serve } from '../nats-kit.mjs';
+
+const nc = await connect();
+nc.subscribe(IN, { slow: 1 });
+await serve(nc);

@@ -1,0 +1,7 @@
+// Only: nats
+// Refused: uses "jetstream" of a NATS connection
+import { connect, serve } from '../nats-kit.mjs';
+
+const nc = await connect();
+nc.jetstream();
+await serve(nc);

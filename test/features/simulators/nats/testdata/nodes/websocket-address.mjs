@@ -1,0 +1,6 @@
+// Only: @nats-io/transport-node
+// Refused: connects to an address other than TOUCHSTONE_NATS_URL
+// Fails: exited unexpectedly
+import { connect, LOGIN, serve } from '../nats-kit.mjs';
+
+await serve(await connect({ servers: LOGIN.servers.replace('nats:', 'ws:') }));
