@@ -8,6 +8,7 @@ const OWN_KINDS: Readonly<Record<string, string>> = {
   'docs/library.md': 'sh in your project',
   'docs/own-system.md': TEMPLATE_BLOCK,
   'docs/services.md': TEMPLATE_BLOCK,
+  'docs/specifications.md': TEMPLATE_BLOCK,
 };
 
 test.each(GUIDES)('%s has no command that the tests would miss', (page) => {
@@ -23,8 +24,11 @@ test.each(Object.entries(PAGES_WITH_OWN_TESTS))('%s is read by %s', (page, file)
   expect(readRepositoryFile(file)).toContain(`externalCommandsOf('${page}')`);
 });
 
-test.each(['README.md', 'docs/comparison.md', 'docs/nodes.md'])('%s quotes its example', (page) => {
-  const quotes = parseCodeBlocks(readRepositoryFile(page)).filter(({ info }) => info.includes(' examples/'));
-  expect(quotes).not.toEqual([]);
-  for (const { info, text } of quotes) expect(readRepositoryFile(info.split(' ')[1])).toContain(text);
-});
+test.each(['README.md', 'docs/comparison.md', 'docs/nodes.md', 'docs/specifications.md'])(
+  '%s quotes its example',
+  (page) => {
+    const quotes = parseCodeBlocks(readRepositoryFile(page)).filter(({ info }) => info.includes(' examples/'));
+    expect(quotes).not.toEqual([]);
+    for (const { info, text } of quotes) expect(readRepositoryFile(info.split(' ')[1])).toContain(text);
+  },
+);

@@ -1,73 +1,64 @@
-// A job queue. n1 keeps the jobs, and leases each to a worker. If no result arrives in time, it leases the job again.
-import { agree, type Request, reply, self, send, serve } from './protocol.js';
+// The reference node of SPEC.md. The setting `bug` turns on one of the mutants in system.yaml.
+import { type BodyOf, type Handlers, type Message, type ReplyOf, serve } from 'touchstone/node';
+import type { JobQueueProtocol as Protocol } from './protocol.js';
 
-/** The bug to switch on: a worker whose job has been leased again can still finish it. */
-const ACCEPT_STALE_LEASES = false;
+type Request = Message<BodyOf<Protocol, 'submit' | 'list'>>;
 
 const COORDINATOR = 'n1';
-const LEASE_MS = 250;
-const POLL_MS = 100;
 const WORK_MS = 30;
+const MALFORMED_REQUEST = 12;
 
 interface Job {
-  id: number;
   /** The fencing token: the number of the latest lease. */
   token: number;
-  leasedUntil: number;
   result?: string;
 }
 
-const jobs = new Map<number, Job>();
+serve<Protocol>((node, { leaseMs, bug }): Handlers<Protocol> => {
+  const jobs = new Map<number, Job>();
+  const workers = node.peers.length > 0 ? node.peers : [node.id];
+  let leases = 0;
 
-function handleRequest(client: string, request: Request): void {
-  if (self !== COORDINATOR) {
-    send(COORDINATOR, { type: 'forward', client, request });
-  } else if (request.type === 'submit') {
-    if (!jobs.has(request.job)) jobs.set(request.job, { id: request.job, token: 0, leasedUntil: 0 });
-    reply(client, request);
-  } else {
-    const finished = [...jobs.values()].filter((job) => job.result !== undefined);
-    reply(client, request, { finished: finished.map((job) => job.id) });
+  function lease(id: number, job: Job): void {
+    if (job.result !== undefined) return;
+    job.token++;
+    node.send(workers[leases++ % workers.length], { type: 'lease', job: id, token: job.token });
+    if (bug !== 'endless-lease') node.after(leaseMs * job.token, () => lease(id, job));
   }
-}
 
-function leaseJob(worker: string): void {
-  const job = [...jobs.values()].find(({ result, leasedUntil }) => result === undefined && leasedUntil < Date.now());
-  if (job === undefined) return;
-  job.token++;
-  // Each lease is longer than the last, so that a job also finishes on a slow network.
-  job.leasedUntil = Date.now() + LEASE_MS * job.token;
-  send(worker, { type: 'lease', job: job.id, token: job.token });
-}
-
-function work(job: number, token: number): void {
-  const result = `attempt ${token} by ${self}`;
-  setTimeout(() => send(COORDINATOR, { type: 'finish', job, token, result }), WORK_MS);
-}
-
-function finishJob(id: number, token: number, result: string): void {
-  const job = jobs.get(id);
-  if (job === undefined) return;
-  if (token !== job.token && !ACCEPT_STALE_LEASES) return;
-  job.result = result;
-  agree(`result/${id}`, result);
-}
-
-serve((src, body) => {
-  switch (body.type) {
-    case 'init':
-      if (self !== COORDINATOR) setInterval(() => send(COORDINATOR, { type: 'poll' }), POLL_MS);
-      return reply(src, body);
-    case 'submit':
-    case 'list':
-      return handleRequest(src, body);
-    case 'forward':
-      return handleRequest(body.client, body.request);
-    case 'poll':
-      return leaseJob(src);
-    case 'lease':
-      return work(body.job, body.token);
-    case 'finish':
-      return finishJob(body.job, body.token, body.result);
+  function execute(body: Request['body']): ReplyOf<Protocol, 'submit' | 'list'> {
+    if (body.type === 'list') {
+      const finished = [...jobs].filter(([, job]) => job.result !== undefined || bug === 'lists-unfinished');
+      return { type: 'list_ok', finished: finished.map(([id]) => id) };
+    }
+    if (!Number.isInteger(body.job) && bug !== 'any-job')
+      return { type: 'error', code: MALFORMED_REQUEST, text: 'job must be an integer' };
+    if (!jobs.has(body.job) || bug === 'submit-resets') {
+      const job = { token: 0 };
+      jobs.set(body.job, job);
+      lease(body.job, job);
+    }
+    return { type: 'submit_ok' };
   }
+
+  function handleRequest(request: Request): void {
+    if (node.id === COORDINATOR) node.reply(request, execute(request.body));
+    else if (request.body.type === 'submit' && bug === 'not-forwarded') node.reply(request, { type: 'submit_ok' });
+    else node.send(COORDINATOR, request.body, ({ body }) => node.reply(request, body));
+  }
+
+  return {
+    submit: handleRequest,
+    list: handleRequest,
+    lease({ body: { job, token } }) {
+      const result = `attempt ${token} by ${node.id}`;
+      node.after(WORK_MS, () => node.send(COORDINATOR, { type: 'finish', job, token, result }));
+    },
+    finish({ body: { job: id, token, result } }) {
+      const job = jobs.get(id);
+      if (job === undefined || (token !== job.token && bug !== 'stale-lease')) return;
+      job.result = result;
+      node.record('agree', { key: `result/${id}`, value: result });
+    },
+  };
 });

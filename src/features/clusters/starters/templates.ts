@@ -10,6 +10,8 @@ import {
   TARBALL_PATH,
   WORKFLOW_PATH,
 } from '../../../cli/starters/starter.js';
+import { generateSystemFiles } from '../../../cli/starters/system/project.js';
+import { openSystemFile } from '../../../run/open-system.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import type { TEMPLATE_NAMES } from './names.js';
 
@@ -19,6 +21,8 @@ interface Template {
   steps: readonly string[];
   /** A page in docs/. */
   guide: string;
+  /** Whether its node and scenarios use the files that `init --system` generates. */
+  hasGeneratedFiles?: boolean;
 }
 
 const SERVICE: Template = {
@@ -27,7 +31,7 @@ const SERVICE: Template = {
 };
 
 export const TEMPLATES: Readonly<Record<string, Template>> = {
-  'own-system': { steps: ['npx touchstone explore system.yaml --save-failures failures'], guide: 'docs/own-system.md' },
+  'own-system': { steps: ['npm pack'], guide: 'docs/specifications.md', hasGeneratedFiles: true },
   'http-service': SERVICE,
   'nats-service': SERVICE,
 } satisfies Record<(typeof TEMPLATE_NAMES)[number], Template>;
@@ -38,7 +42,7 @@ const HIDDEN_FILES: Readonly<Record<string, string>> = { gitignore: '.gitignore'
 /** Throws UsageError for an unknown template, or if `folder` already has another system. */
 export function createTemplateStarter(name: string, folder: string): Starter {
   if (!Object.hasOwn(TEMPLATES, name)) throw unknownValueError('template', name, Object.keys(TEMPLATES));
-  const { steps, guide } = TEMPLATES[name]!;
+  const { steps, guide, hasGeneratedFiles } = TEMPLATES[name]!;
   const texts = readExampleFolder(join('templates', name));
   const other = findSystemName(readIfPresent(join(folder, 'system.yaml')));
   if (other !== undefined && other !== findSystemName(texts['system.yaml']!))
@@ -53,11 +57,17 @@ export function createTemplateStarter(name: string, folder: string): Starter {
     entry.join('@'),
   );
   const firstSteps = existsSync(join(folder, 'package.json'))
-    ? [`npm install --save-dev --save-exact ${packages.join(' ')}`, `npx ${manifest.scripts.test}`]
+    ? [
+        `npm install --save-dev --save-exact ${packages.join(' ')}`,
+        ...manifest.scripts.test.split(' && ').map((command: string) => `npx ${command}`),
+      ]
     : ['npm install', 'npm test'];
+  const systemFile = join(PACKAGE_ROOT, 'examples/templates', name, 'system.yaml');
   return {
     files: {
       ...Object.fromEntries(Object.entries(texts).map(([path, text]) => [HIDDEN_FILES[path] ?? path, text])),
+      // These describe the template's system file, so they must not replace those of an edited one.
+      ...(hasGeneratedFiles && generateSystemFiles(openSystemFile(systemFile), 'typescript', 'system.yaml')),
       'package.json': `${JSON.stringify(manifest, undefined, 2)}\n`,
       [TARBALL_PATH]: packPackage(),
     },
