@@ -7,6 +7,7 @@ import json
 import sys
 
 PRIMARY = "n1"
+FIELDS = {"read": ["key"], "write": ["key", "value"], "cas": ["key", "from", "to"]}
 data = {}
 
 
@@ -43,6 +44,10 @@ for line in sys.stdin:
         send(message["src"], {"type": "done", "request": body["request"], "reply": execute(body["request"]["body"])})
     elif body["type"] == "done":
         reply(body["request"], body["reply"])
+    elif body["type"] not in FIELDS:
+        reply(message, {"type": "error", "code": 10})
+    elif not all(isinstance(body.get(field), int) for field in FIELDS[body["type"]]):
+        reply(message, {"type": "error", "code": 12})
     elif me == PRIMARY or (body["type"] == "read" and config["localReads"]):
         reply(message, execute(body))
     else:

@@ -6,6 +6,8 @@ import { serve } from 'touchstone/node';
 serve((node, { balances, bug }) => {
   const accounts = { ...balances };
   const version = {};
+  /** The status of each payment by its `ref`, for a client that sends it again. */
+  const statuses = new Map();
   const [lockServer] = [node.id, ...node.peers].sort();
   /** The payments that wait for the lock, and the work that waits for entries. */
   const payments = [];
@@ -30,14 +32,20 @@ serve((node, { balances, bug }) => {
   }
 
   function book(request) {
-    const { payer, payee, money } = request.body;
-    const status = accounts[payer] >= money.cents ? 'booked' : 'insufficient';
-    if (status === 'booked') {
+    const { ref, payer, payee, money } = request.body;
+    const status = statuses.get(ref) ?? (accounts[payer] >= money.cents ? 'booked' : 'insufficient');
+    if (status === 'booked' && !statuses.has(ref)) {
       const entry = { type: 'entry', payer, payee, cents: money.cents, after: { ...version } };
       for (const peer of node.peers) node.send(peer, entry);
       apply(node.id, entry);
     }
+    statuses.set(ref, status);
     node.reply(request, { type: 'pay_ok', status, seenUpTo: { ...version } });
+  }
+
+  function isValid({ payer, payee, money }) {
+    const hasAccounts = Object.hasOwn(accounts, payer) && Object.hasOwn(accounts, payee);
+    return hasAccounts && Number.isInteger(money?.cents) && money.cents > 0;
   }
 
   function grant(holder) {
@@ -46,6 +54,7 @@ serve((node, { balances, bug }) => {
 
   return {
     pay(request) {
+      if (!isValid(request.body)) return node.reply(request, { type: 'error', code: 12, text: 'invalid payment' });
       const { money, seenUpTo = {} } = request.body;
       whenAt(seenUpTo, () => {
         if (bug === 'small-payments-unlocked' && money.cents <= 8) return book(request);

@@ -50,6 +50,7 @@ const handlers = {
   },
   work(message) {
     const { lock } = message.body;
+    if (!Object.hasOwn(pending, lock)) return reply(message, { type: 'error', code: 12 });
     if (pending[lock].push(message) === 1) request(lock);
   },
   acquire({ src, body: { lock } }) {
@@ -67,5 +68,6 @@ const handlers = {
 createInterface({ input: process.stdin }).on('line', (line) => {
   const message = JSON.parse(line);
   seen = message.id;
-  handlers[message.body.type](message);
+  if (Object.hasOwn(handlers, message.body.type)) handlers[message.body.type](message);
+  else reply(message, { type: 'error', code: 10 });
 });

@@ -1,5 +1,6 @@
 import type { AppContext } from '../app/context.js';
 import { createSilentContext } from '../app/context.js';
+import type { EdgeRequest } from '../app/edge-files.js';
 import { describeInstalledExamples } from '../app/installed-examples.js';
 import { listOptionNames, type OptionName, PROGRAM_OPTIONS, VERDICT_OPTIONS } from '../app/options/option-table.js';
 import { parseOptions, type RunRequest } from '../app/options/run-request.js';
@@ -85,6 +86,7 @@ export function openScenarioArgument(
   functionName: string,
   replacement?: System,
   config?: Scenario['config'],
+  request?: EdgeRequest,
 ): Scenario {
   if (typeof given !== 'string') {
     if (typeof given !== 'object' || given === null || Array.isArray(given))
@@ -100,7 +102,7 @@ export function openScenarioArgument(
       config,
     });
   }
-  const files = resolveScenarioFiles([given]);
+  const files = resolveScenarioFiles([given], { system: replacement, request });
   if (files.length !== 1)
     throw new UsageError(`${functionName} expects one scenario, but ${given} matches ${files.length}.`);
   return openScenario(files[0]!, replacement, config);

@@ -35,7 +35,7 @@ export async function run(scenario: string | object, options: RunOptions = {}): 
       }
       const replacement = options.system ? resolveSystemOption(options.system) : undefined;
       const opened = openWithSettings(request.config, (config) =>
-        openScenarioArgument(scenario, 'run', replacement, config),
+        openScenarioArgument(scenario, 'run', replacement, config, request),
       );
       const [planned] = planRuns([opened], request, context);
       if (planned.hostChoice.kind === 'nats') {

@@ -6,20 +6,33 @@ import { SYSTEMS } from '../banks/registry.js';
 import type { System } from '../banks/system/system.js';
 import { searchHostOf } from '../run/host-traits.js';
 import { systemReference } from '../run/open-system.js';
+import { hasEdgeScenarios } from '../scenario/edges/derive-edges.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { formatScenarioYaml } from '../scenario/yaml/writer.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
+import { type EdgeRequest, findEdgeFiles, saveEdgeFile } from './edge-files.js';
 import { createOutputDirectory, writeOutputFile } from './reports/output-paths.js';
 import { UsageError, unknownValueError } from './usage-error.js';
 
 const BUNDLED_SCENARIOS = join(PACKAGE_ROOT, 'scenarios');
 
+interface ScenarioLookup {
+  /** Further names that an error may suggest. */
+  otherNames?: readonly string[];
+  /** The system of `--system`, whose edge scenarios have names too. */
+  system?: System | undefined;
+  request?: EdgeRequest;
+}
+
 /**
  * Expands command-line arguments to scenario files. An argument can be a file, a directory (searched recursively), a
  * glob such as `tests/*.yaml`, or a bundled name: `reference-contention`, `mutex-ledger/reference-contention` or
- * `mutex-ledger`. Throws UsageError if an argument matches nothing, which may suggest one of `otherNames`.
+ * `mutex-ledger`. Throws UsageError if an argument matches nothing. An edge scenario is saved first.
  */
-export function resolveScenarioFiles(args: readonly string[], otherNames: readonly string[] = []): string[] {
+export function resolveScenarioFiles(
+  args: readonly string[],
+  { otherNames = [], system, request = {} }: ScenarioLookup = {},
+): string[] {
   return args.flatMap((arg) => {
     if (existsSync(arg)) return statSync(arg).isDirectory() ? scenarioFilesIn(arg, arg) : [arg];
     if (/[*?{[]/.test(arg)) {
@@ -27,7 +40,13 @@ export function resolveScenarioFiles(args: readonly string[], otherNames: readon
       if (found.length === 0) throw new UsageError(`no file matches the pattern ${arg}.`);
       return found;
     }
-    return resolveBundled(arg, otherNames);
+    const edges = findEdgeFiles(arg, system, request);
+    if (edges.length > 1)
+      throw ambiguousNameError(
+        arg,
+        edges.map((edge) => `${edge.system}/${edge.name}`),
+      );
+    return edges.length === 1 ? [saveEdgeFile(edges[0])] : resolveBundled(arg, otherNames);
   });
 }
 
@@ -71,7 +90,8 @@ export function scenarioFilesOf(system: System): string[] {
   if (file === undefined) return bundledScenarioFiles(name);
   const folder = relative('', resolve(dirname(file), scenarios)) || '.';
   const hasFolder = existsSync(folder) && statSync(folder).isDirectory();
-  if (!hasFolder && (system.inheritsScenariosOf !== undefined || hasDerivedSuite(system))) return [];
+  const hasOthers = system.inheritsScenariosOf !== undefined || hasEdgeScenarios(system) || hasDerivedSuite(system);
+  if (hasOthers && (!hasFolder || findYamlFiles(folder).length === 0)) return [];
   if (!hasFolder)
     throw new UsageError(
       `${name} has no scenarios, because there is no folder ${folder}. Create it, and put scenarios with "system: ${systemReference(system, folder)}" in it.`,
@@ -104,12 +124,12 @@ export function formatScenarioFor(
   return formatScenarioYaml({ ...(source as object), system: systemReference(definition, folder) }, comment);
 }
 
+function findYamlFiles(folder: string): string[] {
+  return globSync('**/*.{yaml,yml}', { cwd: folder, caseSensitiveMatch: false, ignore: ['**/node_modules/**'] }).sort();
+}
+
 function scenarioFilesIn(folder: string, displayName: string): string[] {
-  const found = globSync('**/*.{yaml,yml}', {
-    cwd: folder,
-    caseSensitiveMatch: false,
-    ignore: ['**/node_modules/**'],
-  }).sort();
+  const found = findYamlFiles(folder);
   if (found.length === 0)
     throw new UsageError(`${displayName} contains no scenarios (files that end in .yaml or .yml).`);
   return found.map((file) => join(folder, file));
@@ -126,8 +146,13 @@ function resolveBundled(arg: string, otherNames: readonly string[]): string[] {
   if (preferred.length === 1) return [relative('', join(BUNDLED_SCENARIOS, preferred[0]!))];
   const names = all.map((file) => file.replace('.yaml', ''));
   if (matches.length > 1)
-    throw new UsageError(
-      `the scenario name ${arg} is ambiguous. Use one of: ${matches.map((file) => file.replace('.yaml', '')).join(', ')}.`,
+    throw ambiguousNameError(
+      arg,
+      matches.map((file) => file.replace('.yaml', '')),
     );
   throw unknownValueError('scenario', arg, [...otherNames, ...names, ...names.map((name) => name.split('/')[1]!)]);
+}
+
+function ambiguousNameError(name: string, choices: readonly string[]): UsageError {
+  return new UsageError(`the scenario name ${name} is ambiguous. Use one of: ${choices.join(', ')}.`);
 }

@@ -98,7 +98,7 @@ function formatConformArguments(nameOrPath: string, { flags }: RunRequest): stri
   return [
     'conform',
     asPathArgument(nameOrPath),
-    ...formatOptions(flags, ['sim', 'config', 'seeds']),
+    ...formatOptions(flags, ['sim', 'config', 'seeds', 'mutant']),
     ...formatOptions(flags),
   ];
 }

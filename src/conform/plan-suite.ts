@@ -2,6 +2,7 @@
 
 import { availableParallelism } from 'node:os';
 import type { AppContext } from '../app/context.js';
+import { listEdgeFiles, saveEdgeFile } from '../app/edge-files.js';
 import type { RunRequest } from '../app/options/run-request.js';
 import { ensureDirectoryWritable } from '../app/reports/output-paths.js';
 import { MAX_PLANNED_RUNS, type PlannedRun, planRuns } from '../app/run/plan-runs.js';
@@ -68,12 +69,13 @@ export function conformanceScopeOf({ sim, seeds }: RunRequest): Pick<Conformance
 export function readSuiteFiles(system: System, request: RunRequest): SuiteFiles {
   checkSimulatorOptions(system, request, conformanceScopeOf(request).host);
   const baseline = readBaseline(request, system.inheritsScenariosOf ?? system.name);
-  const written = openConformanceScenarios(system);
-  if (request.config !== undefined && written.length > 0)
+  const bank = system.file === undefined ? system.name : system.inheritsScenariosOf;
+  if (request.config !== undefined && bank !== undefined)
     throw new UsageError(
       (nameOf) =>
-        `${nameOf('--config')} applies only to derived scenarios, but ${system.name} has scenario files. Set "config" in a system file instead.`,
+        `${nameOf('--config')} cannot apply to the scenarios of ${bank}, whose expectations depend on their own settings. Set "config" in a system file instead.`,
     );
+  const written = openConformanceScenarios(system, request);
   return { written, baseline };
 }
 
@@ -107,6 +109,8 @@ export function planSuite(
   const listed = [...scenarios, ...unobserved.map(({ name, reason }) => ({ name, skipped: reason }))];
   const plan: ConformancePlan = { system: system.name, spec, userNodes, host, seeds, scenarios: listed };
   const runs = planRuns(selected, request, context, { isRemote: isOnWorkers });
+  for (const edge of listEdgeFiles(system, request))
+    if (selected.some(({ file }) => file === edge.file)) saveEdgeFile(edge);
   const transport = runs[0].scenario.nodes.some(({ run }) => usesStdio(run)) ? 'stdio' : 'nats';
   plan.requirements = planRequirements(system, written).filter((one) => (one.transport ?? transport) === transport);
   if (derivation) plan.derived = { scenarios: derived.map(({ file }) => scenarioNameOf(file)), seeds: fewSeeds };

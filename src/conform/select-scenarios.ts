@@ -1,6 +1,8 @@
 import { listUntolerated } from '../../checkers/core/preconditions.js';
 import { BASIC_CHECKS } from '../../checkers/registry.js';
 import type { AppContext } from '../app/context.js';
+import { type EdgeRequest, listEdgeFiles } from '../app/edge-files.js';
+import { openWithSettings } from '../app/options/deployment-settings.js';
 import type { RunRequest } from '../app/options/run-request.js';
 import { chooseHost, type HostFlags } from '../app/run/host-choice.js';
 import {
@@ -14,25 +16,42 @@ import { SYSTEMS } from '../banks/registry.js';
 import { requirementsOf } from '../banks/system/requirements.js';
 import type { System } from '../banks/system/system.js';
 import { scenarioNameOf } from '../report/report.js';
-import { openScenario } from '../run/open-scenario.js';
+import { openScenario, SCENARIO_CONTEXT } from '../run/open-scenario.js';
 import { findUnsupportedFault } from '../run/unsupported-faults.js';
 import { conditionsOf } from '../scenario/conditions.js';
+import { isEdgeName } from '../scenario/edges/derive-edges.js';
+import { parseScenario } from '../scenario/parse.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { didYouMean, editDistance } from '../support/did-you-mean.js';
 import { sum } from '../support/numbers.js';
 import { SKIP_REASONS } from './report/render-summary.js';
 import type { ConformanceScenario, SkipReason } from './report/summary.js';
 
-/** Returns the scenarios that `conform` runs for a system. Throws UsageError or ScenarioError. */
-export function openConformanceScenarios(system: System): Scenario[] {
-  if (system.file === undefined) return conformanceScenarioFiles(system.name).map((file) => openScenario(file));
+/**
+ * Returns the scenarios that `conform` runs for a system: those that it inherits, its edge scenarios and its own. One of its own
+ * replaces another of that name. Throws UsageError or ScenarioError.
+ */
+export function openConformanceScenarios(system: System, request: EdgeRequest = {}): Scenario[] {
+  const open = (file: string, replacement?: System) =>
+    openWithSettings(request.config, (config) => openScenario(file, replacement, config));
   // Several systems may share a folder.
-  const own = scenarioFilesOf(system)
-    .map((file) => openScenario(file))
-    .filter(({ definition, expect }) => definition === system && !('fail' in expect));
-  const inherited = inheritedScenarioFiles(system).map((file) => openScenario(file, system));
+  const isOwn = ({ definition, expect }: Scenario) => definition === system && !('fail' in expect);
+  const own =
+    system.file === undefined
+      ? conformanceScenarioFiles(system.name).map((file) => open(file))
+      : scenarioFilesOf(system)
+          .filter((file) => isOwn(openScenario(file)))
+          .map((file) => open(file));
+  const inherited = inheritedScenarioFiles(system).map((file) => open(file, system));
   const bankChecks = SYSTEMS[system.inheritsScenariosOf ?? '']?.spec.checks ?? [];
-  return [...inherited.filter((scenario) => !hasUndecidableChecks(scenario, bankChecks)), ...own];
+  const edges = listEdgeFiles(system, request)
+    .filter(({ name }) => own.every(({ file }) => scenarioNameOf(file) !== name))
+    .map(({ text, file }) =>
+      openWithSettings(request.config, (config) =>
+        parseScenario(text, file, SCENARIO_CONTEXT, system, { isFile: true, config }),
+      ),
+    );
+  return [...inherited.filter((scenario) => !hasUndecidableChecks(scenario, bankChecks)), ...own, ...edges];
 }
 
 /**
@@ -66,8 +85,9 @@ export function selectScenarios(
   );
   const all = [...references, ...derived];
   const { only = [] } = options;
+  const isSelectedBy = createSelector(all);
   for (const text of only)
-    ensureMatches(text, all, unsharedTitles, (scenario) => whyUnsupported(scenario, options, env));
+    ensureMatches(text, all, isSelectedBy, unsharedTitles, (scenario) => whyUnsupported(scenario, options, env));
   const isWanted = (scenario: Scenario) => only.length === 0 || only.some((text) => isSelectedBy(scenario, text));
   const selected: Scenario[] = [];
   function whyLeftOut(scenario: Scenario): SkipReason | undefined {
@@ -86,9 +106,20 @@ export function selectScenarios(
   return { selected, scenarios, unselected: all.filter((scenario) => !isWanted(scenario)).map(({ name }) => name) };
 }
 
-/** Returns true if a text of `--only` is part of the scenario's title, or is its name or that of a requirement that it tests. */
-function isSelectedBy(scenario: Scenario, text: string): boolean {
-  return hasInTitle(scenario, text) || [scenarioNameOf(scenario.file), ...(scenario.requirements ?? [])].includes(text);
+type Selector = (scenario: Scenario, text: string) => boolean;
+
+/**
+ * A text of `--only` selects a scenario if it is part of its title, or is its name or that of a requirement that it tests. A
+ * requirement that no scenario names is tested wherever its rules are checked.
+ */
+function createSelector(all: readonly Scenario[]): Selector {
+  const named = new Set(all.flatMap(({ requirements = [] }) => requirements));
+  return (scenario, text) => {
+    const { file, requirements = [], definition, checks } = scenario;
+    const { rules = [] } = requirementsOf(definition).find(({ name }) => name === text && !named.has(name)) ?? {};
+    const checksRule = rules.some((rule) => checks.some(({ name }) => name === rule.split('/')[0]));
+    return checksRule || hasInTitle(scenario, text) || [scenarioNameOf(file), ...requirements].includes(text);
+  };
 }
 
 /** Returns true if a text of `--only` selects a scenario with this title. */
@@ -105,6 +136,7 @@ const MAX_NEAR_TITLES = 5;
 function ensureMatches(
   text: string,
   scenarios: readonly Scenario[],
+  isSelectedBy: Selector,
   unsharedTitles: readonly string[],
   whySkipped: (scenario: Scenario) => SkipReason | undefined,
 ): void {
@@ -148,14 +180,18 @@ function rankOptional({ features = [], requirements = [], definition }: Scenario
   return features.length + (levels.length > 0 && !levels.includes('must') ? 2 : 0);
 }
 
-/** Whether a scenario is one of a bank's tests of edge cases, exact replies, peers or a `should`. */
+/** Whether a scenario tests an edge case, exact replies, peers or a `should`. */
 export function testsDetails({ file, requirements }: Scenario): boolean {
-  return requirements !== undefined && isDetailFile(file);
+  return isEdgeName(scenarioNameOf(file)) || (requirements !== undefined && isDetailFile(file));
 }
+
+/** Edge scenarios keep their order, which begins with an ordinary workload, so that an ordinary bug is not filed under a detail. */
+const EDGE_EFFORT = 60;
 
 /** However short their scenarios are, a new node gets the details right after the basics. */
 function estimateEffort(scenario: Scenario): number {
   const { workload, steps = [], faults, nodes } = scenario;
+  if (isEdgeName(scenarioNameOf(scenario.file))) return EDGE_EFFORT;
   const details = testsDetails(scenario) ? 30 : 0;
   return details + (workload?.operations ?? steps.length) + 30 * faults.length + 3 * nodes.length;
 }

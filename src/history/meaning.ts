@@ -88,6 +88,9 @@ export function isSessionCheck({ delivery }: Pick<SystemSpec, 'delivery'>, check
   return SESSION_CHECKS.includes(check) && (check !== 'causal-order' || delivery === undefined);
 }
 
+/** These follow each client's operations, and a system may give their guarantees only to a client that stays with one node. */
+export const CHECKS_OF_ONE_CLIENT: readonly string[] = [...SESSION_CHECKS, 'serializability', 'message-log'];
+
 type WithMeanings = Pick<SystemSpec, 'meanings'>;
 
 export function operationMeaningOf({ meanings }: WithMeanings, operation: string): OperationMeaning | undefined {

@@ -4,6 +4,7 @@ import { matchesPlaceholders } from '../support/secret-placeholders.js';
 export function matchesValueRule(rule: ValueRule, value: unknown): boolean {
   if ('equals' in rule) return isSame(value, rule.equals);
   if ('oneOf' in rule) return rule.oneOf.some((one) => isSame(value, one));
+  if ('noneOf' in rule) return value !== undefined && !rule.noneOf.some((one) => isSame(value, one));
   return typeof value === 'number' && value >= rule.between[0] && value <= rule.between[1];
 }
 
@@ -19,5 +20,6 @@ function isSame(value: unknown, expected: unknown): boolean {
 export function formatValueRule(rule: ValueRule): string {
   if ('equals' in rule) return String(rule.equals);
   if ('oneOf' in rule) return `one of ${rule.oneOf.join(', ')}`;
+  if ('noneOf' in rule) return `other than ${rule.noneOf.join(', ')}`;
   return `${rule.between[0]} to ${rule.between[1]}`;
 }

@@ -178,6 +178,8 @@ export interface OperationStep {
   arguments: Record<string, unknown>;
   /** The body of a `raw` step. It is sent in place of the operation's requests. */
   raw?: Body;
+  /** Fields that are added to the operation's requests. */
+  extra?: Record<string, unknown>;
   /** The references among the arguments, if there are any. */
   references?: string[];
   /** The delay from the start of a `together` group. If the client is still busy then, the operation waits for it. */
@@ -199,7 +201,10 @@ export interface OperationStep {
 export type AllowedOutcome = { outcome: string } | { values: Record<string, ValueRule> };
 
 export type ValueRule =
-  { equals: string | number | boolean } | { between: [number, number] } | { oneOf: (string | number)[] };
+  | { equals: string | number | boolean }
+  | { between: [number, number] }
+  | { oneOf: (string | number)[] }
+  | { noneOf: (string | number)[] };
 
 /** Expected final balances by account. Accounts that are not listed may have any balance. */
 export interface ExpectedFinalState {

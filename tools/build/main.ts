@@ -17,6 +17,7 @@ await updateDist(PACKAGE_ROOT, [
   bundleTimeline,
   emitDeclarations,
   async () => (await importStep('mutants')).bundleMutants(),
+  async () => (await importStep('shipped-marks')).listShippedMarks(),
   async () => (await importStep('shipped-scenarios')).listShippedScenarios(),
 ]).catch((error: Error) => {
   // esbuild has printed its own errors.

@@ -19,6 +19,7 @@ const INPUTS = [
   '{src,checkers,links,bench,test,tools}/**/*.ts',
   '{scenarios,examples,bench}/**/*.yaml',
   '{specs,tools}/**/*.json',
+  'specs/**/README.md',
   '{package,package-lock,tsconfig}.json',
   // npm's record of what is installed.
   'node_modules/.package-lock.json',

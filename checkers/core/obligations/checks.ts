@@ -112,11 +112,21 @@ export function hasDrawnSeveralWriters({ history, author }: RunFacts, { checker,
   return needsOneWriter && author !== 'user' && coverage.unjudged.some(({ reason }) => reason === 'ambiguous');
 }
 
-/** A scenario whose list leaves out a check of the system file need not exercise it. Under a workload, an idle rule is a mistake. */
+/** Whether the scenario picks its own operations, and so may be about one feature. A suite must then exercise the other checks. */
+function choosesOperations(history: History): boolean {
+  const { steps, workload, generated } = scenarioFieldsOf(history);
+  return steps !== undefined || (Object(workload).mix !== undefined && generated !== true);
+}
+
+/**
+ * A scenario need not exercise a check of the system file if its list leaves that out, or if it chooses its operations. Under any
+ * other workload, an idle check is a mistake.
+ */
 export function isWaived(history: History, { request, reason }: CheckResult): boolean {
   const { checks, workload } = scenarioFieldsOf(history);
-  const isLeftOut =
-    Array.isArray(checks) && !checks.includes('default') && !request.named && !(request.custom && workload);
+  const isUnlisted = Array.isArray(checks) && !checks.includes('default') && !(request.custom && workload);
+  const isUnneeded = choosesOperations(history) && isListedBySystemFile(history, request.name);
+  const isLeftOut = !request.named && (isUnlisted || isUnneeded);
   // Shrinking has removed what only the other checks need.
   const isBesideKept = workload === undefined && ![undefined, request.name].includes(keptRuleOf(history)[0]);
   const isIdle = reason === 'vacuous' ? isLeftOut || isBesideKept : reason === 'unsupported' && isBesideKept;
@@ -148,16 +158,19 @@ function nameOtherUnknowns(results: readonly [CheckResult, Obligation][]): Oblig
   });
 }
 
-/** A scenario that Touchstone wrote need not reach a rule's assertion, but some run of its search must. */
+/** A scenario that Touchstone wrote, or that chooses its operations, need not reach a rule's assertion. Some run of its search or suite must. */
 function requireTestedRules(facts: RunFacts, check: CheckResult): Obligation[] {
   return Object.entries(check.coverage.testedRules ?? {}).map(([id, isTested]) => {
     const what = `${check.checker}/${id} reaches an assertion`;
     const obligation = obligate('rule', what, sourceOfCheck(facts, check), !check.request.optional);
     if (isTested) return obligation.met();
     const why = `the rule "${check.by?.rules[id]?.says ?? id}" never reached an assertion. Check the fields and values that it tests for, and the workload`;
-    return facts.author === 'user'
+    const { named, optional } = check.request;
+    if (facts.author !== 'user')
+      return obligation.note(why, { cause: 'chance', isRequiredOnce: !optional, isRequiredInSuite: !optional });
+    return named || !choosesOperations(facts.history)
       ? obligation.open(why, { cause: 'chance' })
-      : obligation.note(why, { cause: 'chance', isRequiredOnce: !check.request.optional });
+      : obligation.note(why, { cause: 'chance', isRequiredInSuite: !optional });
   });
 }
 

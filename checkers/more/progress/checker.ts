@@ -1,5 +1,6 @@
 import { UNMATCHED } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
+import { RAW_BODY_FIELD } from '../../../src/history/raw-requests.js';
 import { WHY_TIMEOUT } from '../../../src/history/recorded-why.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
@@ -93,6 +94,7 @@ function check(history: History, { everyNode }: Record<string, unknown>): Findin
     else if (adapterErrors.has(i)) continue;
     // An indefinite error also counts as a reply.
     else if (ending[i] !== ENDED_INFO || replyRows.get(i)! <= end[i]) counts.answered++;
+    else if (isLeftToStep(history, i)) continue;
     else if (isDisturbed(invoke[i], end[i])) counts.disturbed++;
     else if (history.time[end[i]] - history.time[invoke[i]] < patience) continue;
     else if (mayIgnoreRequests) timeouts.push(i);
@@ -109,6 +111,12 @@ function check(history: History, { everyNode }: Record<string, unknown>): Findin
     if (everyNode !== false) checkSilentMembers(findings, adapterErrors);
   } else findings.unjudged(Object.keys(progress.rules), ...notChecked);
   return findings.done(counts);
+}
+
+/** A system of one's own need not answer a `raw` request, which may be invalid. The `expect` of its step says whether it should. */
+function isLeftToStep(history: History, operation: number): boolean {
+  const isRaw = RAW_BODY_FIELD in clientOperationsOf(history).args(operation);
+  return isRaw && !traitsOf(history.header.spec).prescribesProtocol && isExpected(history, operation);
 }
 
 /** An adapter never sees a late reply, so only a long wait shows that its member is not just slow. */

@@ -5,12 +5,17 @@ import { HistoryError } from '../../history/io/errors.js';
 import { escapeTerminal, stringifySafely } from '../../report/escape.js';
 import { runToJson } from '../../report/json.js';
 import type { Report } from '../../report/report.js';
+import { scenarioNameOf } from '../../report/report.js';
 import { launcherOf } from '../../run/launcher.js';
+import { systemReference } from '../../run/open-system.js';
 import type { RunResult } from '../../run/result.js';
 import { runScenario } from '../../run/run.js';
 import type { ScenarioRunOptions } from '../../run/run-options.js';
 import type { RunProgress } from '../../run/runner/progress.js';
+import { authorOf } from '../../run/scenario-author.js';
 import { hasUserPrograms } from '../../run/user-programs.js';
+import { isEdgeName } from '../../scenario/edges/derive-edges.js';
+import type { Scenario } from '../../scenario/scenario.js';
 import { withErrorPath } from '../../support/error-path.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { publishWork } from '../../support/work-channel.js';
@@ -120,9 +125,8 @@ export function rerunArguments(
   { scenario, hostChoice }: PlannedRun,
   request: RunRequest,
   source: readonly string[] = [
-    asPathArgument(shortenBundledPath(scenario.file)),
-    ...formatOptions(request.flags, scenario.hasConfigOverride ? ['system', 'config'] : ['system']),
-    ...formatOptions(request.flags, ['mutant']),
+    ...nameScenario(scenario, request),
+    ...formatOptions(request.flags, scenario.hasConfigOverride ? ['config', 'mutant'] : ['mutant']),
   ],
 ): string[] {
   return [
@@ -134,6 +138,16 @@ export function rerunArguments(
     ...formatOptions(request.flags),
     ...checkerFlags(namedCheckersOf(request)),
   ];
+}
+
+/** An edge scenario goes by its name, because another checkout lacks its file. */
+function nameScenario({ file, source, definition }: Scenario, { flags }: RunRequest): string[] {
+  const name = scenarioNameOf(file);
+  if (!isEdgeName(name) || authorOf({ scenario: source }) === 'user')
+    return [asPathArgument(shortenBundledPath(file)), ...formatOptions(flags, ['system'])];
+  return definition.file === undefined
+    ? [`${definition.name}/${name}`]
+    : [name, '--system', systemReference(definition)];
 }
 
 /** A relative path into the project's `node_modules` also works in another checkout, such as the one outside CI. */

@@ -1,5 +1,5 @@
 import { isCheckOfLevel } from '../../history/bank-consistency.js';
-import { withEdgeSetups } from '../common/edge-setups.js';
+import { withEdgeSetups, withOtherSizes } from '../common/edge-setups.js';
 import type { Bank } from '../system/bank.js';
 import { defineMutants } from '../system/mutant.js';
 import { readSystemSpec } from '../system/spec-file.js';
@@ -23,7 +23,6 @@ export const bank: Bank<BankConfig> = {
   program,
   mutants: defineMutants('bank', RAFT_BANK_MUTANTS),
   operations: BANK_OPERATIONS,
-  // The specification does not require other sizes.
   searchSetups: withEdgeSetups(
     [
       // A lost or repeated transfer always shows if none is refused and no two have the same amount.
@@ -33,6 +32,7 @@ export const bank: Bank<BankConfig> = {
     ],
     [],
   ),
+  edgeSetups: withOtherSizes({ nodes: 3, anyNode: true }),
   standardMix: { read: 'balance', others: { transfer: 1 } },
   // Enough to overlap on five accounts, and few enough for the search for a linearization.
   defaultClients: 5,

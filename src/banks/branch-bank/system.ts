@@ -1,4 +1,4 @@
-import { withEdgeSetups } from '../common/edge-setups.js';
+import { withEdgeSetups, withOtherSizes } from '../common/edge-setups.js';
 import { createCourseStarter } from '../common/starter.js';
 import type { Bank } from '../system/bank.js';
 import { defineMutants } from '../system/mutant.js';
@@ -31,6 +31,7 @@ export const branchBank: Bank<BranchConfig> = {
     ].map((size) => ({ ...size, anyNode: true, idempotent: ['deposit', 'withdraw'] })),
     [{ nodes: 1 }, { nodes: 2, config: { initialBalance: 0 } }, { nodes: 11 }],
   ),
+  edgeSetups: withOtherSizes({ nodes: 3, mix: { deposit: 3, withdraw: 4, query: 2 } }),
   standardMix: { read: 'query', others: { deposit: 1, withdraw: 1 } },
   starter: createCourseStarter('branch-bank', '{deposit: 3, withdraw: 2, query: 2}'),
 };

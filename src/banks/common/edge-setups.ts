@@ -1,4 +1,4 @@
-import type { SearchSetup } from '../system/system.js';
+import type { EdgeSetup, SearchSetup } from '../system/system.js';
 
 const LARGE_UNIT = 2 ** 33 + 1;
 
@@ -18,4 +18,12 @@ export function withEdgeSetups(
   };
   const edges = [large, ...sizes.map((size) => ({ ...usual, clients: 3, ...size }))];
   return [...setups, ...edges.map((edge) => ({ ...edge, isEdge: true }))];
+}
+
+/** Returns the setups of a bank's edge scenarios. A bank must work with one, two and eleven nodes, for which `vary` may change the setup. */
+export function withOtherSizes(
+  usual: EdgeSetup,
+  vary: (nodes: number) => Partial<EdgeSetup> = () => ({}),
+): EdgeSetup[] {
+  return [usual, ...[1, 2, 11].map((nodes) => ({ ...usual, nodes, ...vary(nodes) }))];
 }

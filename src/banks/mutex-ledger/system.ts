@@ -1,4 +1,4 @@
-import { withEdgeSetups } from '../common/edge-setups.js';
+import { withEdgeSetups, withOtherSizes } from '../common/edge-setups.js';
 import { createCourseStarter } from '../common/starter.js';
 import type { Bank } from '../system/bank.js';
 import { defineMutants } from '../system/mutant.js';
@@ -32,6 +32,9 @@ export const mutexLedger: Bank<LedgerConfig> = {
       skew: true,
     })),
     [{ nodes: 11 }],
+  ),
+  edgeSetups: withOtherSizes({ nodes: 3, mix: { transfer: 3, balance: 1 } }, (nodes) =>
+    nodes === 1 ? { mix: { balance: 1 } } : {},
   ),
   standardMix: { read: 'balance', others: { transfer: 1 } },
   definesSections: ['hashChain'],

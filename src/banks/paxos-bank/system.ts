@@ -1,6 +1,6 @@
 import { type ClusterBankConfig, createClusterSetups } from '../common/cluster/config.js';
 import { CLUSTER_BANK_BUGS } from '../common/cluster/mutants/catalog.js';
-import { createClusterFields } from '../common/cluster/system-fields.js';
+import { createClusterEdgeSetups, createClusterFields } from '../common/cluster/system-fields.js';
 import { createResharder } from '../reshard/resharder.js';
 import type { Bank } from '../system/bank.js';
 import { defineMutants } from '../system/mutant.js';
@@ -26,6 +26,7 @@ export const paxosBank: Bank<ClusterBankConfig> = {
   }),
   peers: PAXOS_BANK_PEERS,
   operations: PAXOS_BANK_OPERATIONS,
+  edgeSetups: createClusterEdgeSetups('balance-linearizable'),
   searchSetups: [
     ...createClusterSetups({ transfer: 6, balance: 1, 'balance-linearizable': 1, 'balance-own-writes': 1 }),
     {

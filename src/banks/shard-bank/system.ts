@@ -1,5 +1,5 @@
 import { CLUSTER_BANK_CONFIG_SCHEMA, type ClusterBankConfig, createClusterSetups } from '../common/cluster/config.js';
-import { createClusterFields } from '../common/cluster/system-fields.js';
+import { createClusterEdgeSetups, createClusterFields } from '../common/cluster/system-fields.js';
 import type { Bank } from '../system/bank.js';
 import { defineMutants } from '../system/mutant.js';
 import { createSparsePeer } from '../system/peers.js';
@@ -17,5 +17,6 @@ export const shardBank: Bank<ClusterBankConfig> = {
   mutants: defineMutants('shard-bank', { ...SHARD_BANK_INHERITED_BUGS, ...SHARD_BANK_COMMIT_BUGS }),
   peers: { sparse: createSparsePeer(program) },
   operations: SHARD_BANK_OPERATIONS,
+  edgeSetups: createClusterEdgeSetups('balance'),
   searchSetups: createClusterSetups({ transfer: 6, balance: 2, 'balance-copy': 1 }),
 };

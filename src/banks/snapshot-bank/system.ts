@@ -1,4 +1,4 @@
-import { withEdgeSetups } from '../common/edge-setups.js';
+import { withEdgeSetups, withOtherSizes } from '../common/edge-setups.js';
 import { createCourseStarter } from '../common/starter.js';
 import type { Bank } from '../system/bank.js';
 import { defineMutants } from '../system/mutant.js';
@@ -11,6 +11,8 @@ import { SNAPSHOT_TRANSFER_MUTANTS } from './mutants/money.js';
 import { SNAPSHOT_RECORDING_MUTANTS } from './mutants/snapshots.js';
 import { program } from './node.js';
 import { SNAPSHOT_OPERATIONS } from './operations.js';
+
+const OTHER_LOAD = { snapshot: 1, collect: 1, balance: 1 };
 
 const SETUPS: readonly SearchSetup[] = [
   { nodes: 3, mix: { send: 8, snapshot: 1, collect: 1, balance: 1 }, amount: [1, 30], weight: 2 },
@@ -43,6 +45,9 @@ export const snapshotBank: Bank<SnapshotBankConfig> = {
   searchSetups: withEdgeSetups(
     SETUPS.map((setup) => ({ ...setup, idempotent: ['send'] })),
     [{ nodes: 1, mix: { snapshot: 1, collect: 1, balance: 1 } }, { nodes: 2 }, { nodes: 11 }],
+  ),
+  edgeSetups: withOtherSizes({ nodes: 3, mix: { send: 8, ...OTHER_LOAD } }, (nodes) =>
+    nodes === 1 ? { mix: OTHER_LOAD } : {},
   ),
   standardMix: { read: 'balance', others: { send: 18, snapshot: 1, collect: 1 } },
   definesSections: ['transit', 'snapshots'],

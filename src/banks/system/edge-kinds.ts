@@ -16,3 +16,20 @@ export const EDGE_KINDS = [
 ] as const;
 
 export type EdgeKind = (typeof EDGE_KINDS)[number];
+
+/** What can be wrong with a field of a request. */
+export const FLAWS = ['missing', 'mistyped', 'fractional', 'negative', 'zero', 'empty', 'unknown'] as const;
+
+export type Flaw = (typeof FLAWS)[number];
+
+export interface EdgeTarget {
+  kind: string;
+  field: string | undefined;
+  flaw: string | undefined;
+}
+
+/** A word of `data-edges` is `KIND`, `KIND:FIELD` or `KIND:FIELD=FLAW`. A field may name its operation, as in `pay.amount`. */
+export function parseEdgeTarget(word: string): EdgeTarget {
+  const [, kind, field, flaw] = /^([^:]*)(?::([^=]*)(?:=(.*))?)?$/s.exec(word)!;
+  return { kind, field, flaw };
+}

@@ -11,7 +11,7 @@ import type { Requirement } from '../../history/requirement.js';
 import { TRANSPORTS } from '../../hosts/node-api/transport.js';
 import { didYouMean } from '../../support/did-you-mean.js';
 import { listMarkdownSpans, type MarkdownSpan } from '../../support/markdown-spans.js';
-import { EDGE_KINDS } from './edge-kinds.js';
+import { EDGE_KINDS, FLAWS, parseEdgeTarget } from './edge-kinds.js';
 
 export interface Mark {
   requirement: Requirement;
@@ -74,7 +74,7 @@ function readMark(span: MarkdownSpan, file: string, report: Reporter): Mark | un
   const edges = splitWords(attributes['data-edges']);
   const codes = splitWords(attributes['data-codes']);
   const { 'data-transport': transport, 'data-untested': whyUntested } = attributes;
-  for (const edge of edges ?? []) requireOneOf('edge case', edge.split(':')[0], EDGE_KINDS, report);
+  for (const edge of edges ?? []) checkEdge(edge, report);
   for (const code of codes ?? [])
     if (!/^\d{1,9}$/.test(code)) report({ message: `"${code}" is no error code`, expected: 'numbers, as in "12 20"' });
   if (transport !== undefined) requireOneOf('transport', transport, TRANSPORTS, report);
@@ -92,6 +92,17 @@ function readMark(span: MarkdownSpan, file: string, report: Reporter): Mark | un
     ...(whyUntested !== undefined && { whyUntested: whyUntested.replace(/\s+/g, ' ').trim() }),
   };
   return { requirement, systems: splitWords(attributes['data-systems']), offset };
+}
+
+function checkEdge(word: string, report: Reporter): void {
+  const { kind, field, flaw } = parseEdgeTarget(word);
+  requireOneOf('edge case', kind, EDGE_KINDS, report);
+  if (kind === 'invalid' && flaw !== undefined) requireOneOf('flaw', flaw, FLAWS, report);
+  else if (kind !== 'invalid' && (kind === 'odd-ids' ? flaw : field) !== undefined)
+    report({
+      message: `"${word}" has too many parts`,
+      expected: 'KIND, odd-ids:FIELD, invalid:FIELD or invalid:FIELD=FLAW',
+    });
 }
 
 function checkExtent({ state, text, parent }: MarkdownSpan, report: Reporter): void {

@@ -6,8 +6,7 @@
 import { ruleOfFinding } from '../../../checkers/core/finding-id.js';
 import type { Requirement } from '../../history/requirement.js';
 import { traitsOf } from '../../history/traits.js';
-import { getOrCreate } from '../../support/collections.js';
-import { type Mark, parseMarks } from './marks.js';
+import type { Mark } from './marks.js';
 import { readSpecFile } from './spec-file.js';
 import type { System } from './system.js';
 
@@ -15,7 +14,10 @@ const NODE_PROTOCOL = 'specs/README.md';
 
 export type SpecifiedSystem = Pick<System, 'specifications' | 'ownRequirements' | 'file' | 'outside' | 'spec'>;
 
-const marksByFile = new Map<string, Mark[]>();
+/** The build writes the marks of specs/ to this file, because parsing Markdown would slow every run. */
+export const SHIPPED_MARKS_FILE = 'dist/shipped-marks.json';
+
+let marksByFile: Record<string, Mark[]> | undefined;
 const requirementsBySystem = new WeakMap<SpecifiedSystem, Requirement[]>();
 
 /** Returns the requirements of a bank or a system file. Other built-in systems have none. */
@@ -31,10 +33,8 @@ export function listBankRequirements(specifications: readonly string[] = []): Re
   if (bank === undefined) return [];
   const select = (file: string, owner: string) =>
     readMarks(file).flatMap(({ requirement, systems = [owner] }) => (systems.includes(bank) ? requirement : []));
-  return [
-    ...select(NODE_PROTOCOL, bank),
-    ...specifications.flatMap((owner) => select(`specs/${owner}/README.md`, owner)),
-  ];
+  const own = specifications.flatMap((owner) => select(`specs/${owner}/README.md`, owner));
+  return [...select(NODE_PROTOCOL, bank).filter(({ name }) => own.every((one) => one.name !== name)), ...own];
 }
 
 export function isOfNodeProtocol({ link }: Requirement): boolean {
@@ -65,10 +65,6 @@ function addOwnRequirements(inherited: readonly Requirement[], own: readonly Req
 }
 
 function readMarks(file: string): Mark[] {
-  return getOrCreate(marksByFile, file, () => {
-    const text = readSpecFile(file);
-    return parseMarks(text, file, (offset, { message }) => {
-      throw new Error(`${file}:${text.slice(0, offset).split('\n').length}: ${message}`);
-    });
-  });
+  marksByFile ??= JSON.parse(readSpecFile(SHIPPED_MARKS_FILE));
+  return marksByFile![file];
 }

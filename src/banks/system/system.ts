@@ -75,6 +75,8 @@ export interface System<Config = Record<string, unknown>> {
   movesClients?: boolean;
   /** What generated scenarios choose from. The default is three or five nodes, with the default configuration and mix. */
   searchSetups?: readonly SearchSetup[];
+  /** The cluster of the edge scenarios, and then those of other sizes. The default is three nodes, and then four and eleven. */
+  edgeSetups?: readonly EdgeSetup[];
   /** The values from which each generated scenario draws one for a key of the configuration, unless its setup has that key. */
   searchSettings?: Readonly<Record<string, readonly unknown[]>>;
   /** Returns default options of checkers that depend on the configuration. They override `spec.checkOptions`. */
@@ -108,6 +110,10 @@ export interface SearchSetup {
   isEdge?: boolean;
   /** How often it is chosen. The default is 1. */
   weight?: number;
+}
+
+export interface EdgeSetup extends Pick<SearchSetup, 'nodes' | 'config' | 'mix' | 'anyNode'> {
+  limits?: System['limits'];
 }
 
 /** Each request is the name of an operation, or a map from that name to arguments. */

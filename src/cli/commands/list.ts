@@ -3,6 +3,7 @@ import { basename, dirname, join, relative } from 'node:path';
 import { Argument } from 'commander';
 import type { Checker } from '../../../checkers/core/checker.js';
 import { CHECKERS } from '../../../checkers/registry.js';
+import { listEdgeFiles } from '../../app/edge-files.js';
 import { inheritedScenarioFiles, scenarioFilesOf } from '../../app/scenario-files.js';
 import { resolveSystemArgument } from '../../app/system-argument.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
@@ -206,7 +207,7 @@ function formatMutantDiff(system: System, name: string, layout: TextLayout): str
   ].join('\n');
 }
 
-/** Lists the bundled scenarios, or those of a user's system: the path, relative to the current directory, and the title. */
+/** Lists the bundled scenarios, or those of a user's system: the path, relative to the current directory, and the title. An edge scenario has a name instead. */
 function listScenarios(own?: System): string[][] {
   const folder = join(PACKAGE_ROOT, 'scenarios');
   const bundled = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.yaml'));
@@ -214,9 +215,11 @@ function listScenarios(own?: System): string[][] {
     own === undefined
       ? bundled.sort().map((file) => join(folder, file))
       : [...inheritedScenarioFiles(own), ...scenarioFilesOf(own)];
-  return files.map((file) => {
+  const written = files.map((file) => {
     const path = relative(process.cwd(), file);
     const text = readFileSync(file, 'utf8');
     return [path, truncateText(escapeTerminal(/^scenario:\s*(.*?)\s*$/m.exec(text)?.[1] ?? ''), 80)];
   });
+  const edges = systemsToList(own).flatMap((system) => listEdgeFiles(system));
+  return [...written, ...edges.map(({ system, name, title }) => [`${system}/${name}`, title])];
 }

@@ -86,13 +86,14 @@ export async function runScenarioFiles(
   if (files.length === 0)
     throw new UsageError('run needs at least one scenario. Use "touchstone list scenarios" to see the bundled ones.');
   const request = await parseRunRequest(flags);
-  const found = resolveScenarioFiles(files);
-  ensureSingleExternalRun(request, found.length);
   const reports = openReports(flags, console);
   const onSkipped = (why: string): void => console.err(`skipped: ${escapeTerminal(why)}\n`);
   let planned: PlannedRun[];
   try {
-    planned = planRuns(openScenarios(found, resolveSystemFlag(request.system), request), request, contextOf(console), {
+    const system = resolveSystemFlag(request.system);
+    const found = resolveScenarioFiles(files, { system, request });
+    ensureSingleExternalRun(request, found.length);
+    planned = planRuns(openScenarios(found, system, request), request, contextOf(console), {
       onSkipped,
     });
   } catch (error) {

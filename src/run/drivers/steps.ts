@@ -1,7 +1,9 @@
 import type { Resharder } from '../../banks/system/resharding.js';
+import type { System } from '../../banks/system/system.js';
 import { ADMIN_CLIENT } from '../../history/event.js';
 import { sourceOfReference } from '../../history/references.js';
 import type { OperationStep, ReshardingStep, ScenarioStep, UntilStep } from '../../scenario/scenario.js';
+import { interceptOperation } from '../clients/intercept-operation.js';
 import { type ClientOperation, nodesServing } from '../clients/operation.js';
 import type { RunPlacement } from '../clients/placement.js';
 import { createRawOperation } from '../clients/raw-operation.js';
@@ -150,7 +152,7 @@ export function createStepExecutor(
   function perform(step: OperationStep, then: () => void): void {
     const { client, operation: name, references = [] } = step;
     const { at, args } = replaceAliases({ at: step.at, args: step.arguments }, aliases);
-    const operation = step.raw === undefined ? ports.operations[name]! : createRawOperation(step.raw);
+    const operation = operationOfStep(step, ports.operations);
     enqueue(client, then, function send(finish) {
       const serving = step.isRouted ? nodesServing(operation, args, ports.placement.of(client)) : undefined;
       const node = serving === undefined || serving.includes(at) ? at : serving[0]!;
@@ -205,4 +207,11 @@ function describeCondition(condition: WaitCondition): string {
   if ('role' in condition) return `one of ${condition.among.join(', ')} to report that it is the ${condition.role}`;
   const fields = Object.entries(condition.pattern).map(([key, value]) => `${key}: ${value}`);
   return `{${fields.join(', ')}}`;
+}
+
+function operationOfStep({ operation, raw, extra }: OperationStep, operations: System['operations']): ClientOperation {
+  if (raw !== undefined) return createRawOperation(raw);
+  return extra === undefined
+    ? operations[operation]
+    : interceptOperation(operations[operation], (body) => ({ ...extra, ...body }));
 }

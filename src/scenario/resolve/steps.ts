@@ -200,6 +200,7 @@ function resolveOperation(context: StepContext, step: RawMap, path: FieldPath): 
   return {
     client,
     ...request,
+    ...(step.extra !== undefined && { extra: step.extra as RawMap }),
     ...(step.background === true && { background: true }),
     ...(step.as !== undefined && { as: step.as as string }),
     ...(step.expect !== undefined && {
@@ -348,7 +349,7 @@ function checkResult(
   results: readonly string[],
 ): void {
   if (rule === undefined || results.length === 0 || 'between' in rule) return;
-  for (const word of ('oneOf' in rule ? rule.oneOf : [rule.equals]).map(String)) {
+  for (const word of ('equals' in rule ? [rule.equals] : 'oneOf' in rule ? rule.oneOf : rule.noneOf).map(String)) {
     if (results.includes(word)) continue;
     const unknown = unknownNameFields('result', word, results);
     const isOutcome = (STEP_OUTCOMES as readonly string[]).includes(word);

@@ -37,11 +37,13 @@ const id: GrammarSchema = {
 
 const valueRule: GrammarSchema = {
   title: 'value',
-  description: 'An exact value, an inclusive range {between: [low, high]}, or {oneOf: [...]}.',
+  description:
+    'An exact value, an inclusive range {between: [low, high]}, {oneOf: [...]}, or any value but {noneOf: [...]}.',
   anyOf: [
     { type: ['integer', 'string', 'boolean'] },
     recordSchema({ between: pairSchema({ type: 'integer' }) }, ['between']),
     recordSchema({ oneOf: listSchema({ type: ['integer', 'string'] }) }, ['oneOf']),
+    recordSchema({ noneOf: listSchema({ type: ['integer', 'string'] }) }, ['noneOf']),
   ],
   examples: ['10', '{between: [10, 19]}', '{oneOf: [10, 12]}'],
 };

@@ -46,6 +46,12 @@ const requirement: GrammarSchema = {
   description: 'The requirement that a node breaks if it fails this step, as listed by "touchstone list requirements".',
 };
 
+const extra: GrammarSchema = {
+  type: 'object',
+  description:
+    "Further fields for each of the operation's requests, which a node must ignore. The checks do not see them.",
+};
+
 /** Returns the schema of a step in which one client runs one operation. */
 export function operationStep(system: System | undefined, more: Record<string, GrammarSchema> = {}): GrammarSchema {
   const isGrouped = system?.groups !== undefined;
@@ -62,6 +68,7 @@ export function operationStep(system: System | undefined, more: Record<string, G
         description:
           'A name for this step. Error messages and {from: NAME.PATH} use it, and "heal" ends a fault by the name of its step.',
       },
+      ...(traitsOf(system?.spec).acceptsRawRequests && { extra }),
       expect: expected,
       requirement,
       ...more,

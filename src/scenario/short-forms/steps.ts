@@ -35,7 +35,7 @@ export const OWNER_ARGUMENTS = ['from', 'account', 'node'];
 /** Each identifies a step in its long form. An operation with such a name needs `do`. */
 export const STEP_TAGS = ['do', 'together', 'until', 'wait', 'fault', 'heal', 'move', 'reshard'];
 const KILLS = listFaultKinds(({ stops }) => stops === 'kill');
-export const OPERATION_KEYS = ['client', 'at', 'node', 'as', 'expect', 'requirement', 'background', 'after'];
+export const OPERATION_KEYS = ['client', 'at', 'node', 'as', 'extra', 'expect', 'requirement', 'background', 'after'];
 
 export function expandShortSteps(steps: YamlNode, vocabulary: StepVocabulary): YamlNode {
   const expanded = changeItems(steps, (step) => expandStep(step, vocabulary, () => 'c1'));

@@ -1,14 +1,14 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { defineSystem } from '../../banks/system/define-system.js';
-import type { System } from '../../banks/system/system.js';
+import type { EdgeSetup, System } from '../../banks/system/system.js';
 import { KIND_PATTERN, KIND_SYNTAX, NODE_KINDS } from '../../history/event.js';
 import type { SystemSpec } from '../../history/header.js';
 import { parseDuration } from '../../hosts/node-api/duration.js';
 import { resolveDuration } from '../resolve/durations.js';
 import { listSetupRequests, validateGiven } from '../resolve/references.js';
 import { compileChecks } from './checks.js';
-import { compileConfiguration, compileVariedSettings } from './configuration.js';
+import { compileConfiguration, compileNodeCounts, compileVariedSettings } from './configuration.js';
 import { type OperationDefinition, SPEC_SECTIONS, type SystemDocument } from './definition.js';
 import { declareErrors } from './errors.js';
 import { validateFieldSchema } from './field-schemas.js';
@@ -51,6 +51,9 @@ export function compileSystem(
   declareReadOnly(spec, operations, definitions, checks.checks);
   for (const [name, meaning] of Object.entries(meanings?.operations ?? {}))
     operations[name] = { ...operations[name]!, meaning };
+  for (const [name, { args = {}, rename = {} }] of Object.entries(base ? {} : definitions))
+    if ('tx' in args && !('tx' in rename) && !('tx' in (document.operations![name]?.args ?? {})))
+      operations[name] = { ...operations[name]!, hasImpliedTx: true };
   for (const name of document.session === undefined ? [] : operationNames)
     operations[name] = withSessionField(operations[name]!, document.session!);
   declareErrors(source, document, spec, operations);
@@ -79,9 +82,10 @@ export function compileSystem(
     ...inherited,
     ...configuration,
     ...(document.limits && { limits: document.limits }),
-    ...(base && !scenarios && { inheritsScenariosOf: base.name }),
+    ...(base && { inheritsScenariosOf: base.name }),
     ...added,
     ...compileVariedSettings(source, document, { ...inherited, ...configuration, ...added }),
+    ...compileNodeCounts(source, document, base),
     name: document.name,
     says: document.description ?? base?.says ?? document.name,
     spec: { ...spec, ...checks, ...added.spec },
@@ -133,12 +137,12 @@ function withWeights(base: System, definitions: Definitions): System {
   const weights = Object.entries(definitions).flatMap(([name, { weight }]) =>
     weight === undefined ? [] : [[name, weight]],
   );
-  if (base.searchSetups === undefined || weights.length === 0) return base;
-  const searchSetups = base.searchSetups.map(({ mix, ...setup }) => {
-    const weighted = withoutZeros({ ...mix, ...Object.fromEntries(weights) });
-    return mix === undefined || Object.keys(weighted).length === 0 ? setup : { ...setup, mix: weighted };
-  });
-  return { ...base, searchSetups };
+  if (weights.length === 0) return base;
+  function weigh<Setup extends EdgeSetup>(setup: Setup): Setup {
+    const mix = withoutZeros({ ...setup.mix, ...Object.fromEntries(weights) });
+    return { ...setup, mix: setup.mix === undefined || Object.keys(mix).length === 0 ? undefined : mix };
+  }
+  return { ...base, searchSetups: base.searchSetups?.map(weigh), edgeSetups: base.edgeSetups?.map(weigh) };
 }
 
 /** Records in `spec` what the operations declare. */

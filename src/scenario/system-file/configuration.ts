@@ -96,6 +96,31 @@ export function compileVariedSettings(
   return { searchSettings: vary, ...(setups && { searchSetups: setups }) };
 }
 
+/** Compiles `nodeCounts`. A search keeps to the usual sizes among them, because large clusters are costly and small ones hide races. */
+export function compileNodeCounts(
+  source: SystemFileSource,
+  { nodeCounts, session, servers }: SystemDocument,
+  base: System | undefined,
+): Pick<System, 'searchSetups' | 'edgeSetups'> {
+  if (nodeCounts === undefined) return {};
+  if (base !== undefined || servers !== undefined) {
+    const message = base
+      ? `${base.name} says with how many nodes it must work`
+      : 'members have "count" and "otherCounts"';
+    source.report({ path: ['nodeCounts'], key: true, message, expected: 'no "nodeCounts"' });
+    return {};
+  }
+  const [usual, ...others] = nodeCounts.toSorted((a, b) => Math.abs(a - 3) - Math.abs(b - 3) || b - a);
+  const searched = [
+    { nodes: usual, weight: 3 },
+    ...others.flatMap((nodes) => (nodes <= 5 ? { nodes, weight: 1 / others.length } : [])),
+  ];
+  return {
+    searchSetups: searched.map((setup) => ({ ...setup, anyNode: session !== undefined })),
+    edgeSetups: [usual, ...others.sort((a, b) => a - b)].map((nodes) => ({ nodes })),
+  };
+}
+
 /** A scenario may replace a default with any value of the same type. A default of null allows any value. */
 function schemaOfDefault(value: unknown): GrammarSchema {
   return value === null ? {} : { type: Array.isArray(value) ? 'array' : typeof value, default: value };

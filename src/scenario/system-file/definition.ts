@@ -34,6 +34,8 @@ export interface SystemDocument extends Pick<SystemSpec, (typeof SPEC_SECTIONS)[
   program?: System['program'];
   config?: Fields;
   vary?: Record<string, unknown[]>;
+  /** The numbers of nodes with which the system must work. */
+  nodeCounts?: number[];
   accounts?: Record<string, number>;
   operations?: Record<string, OperationDefinition | null>;
   /** The field that each client copies from its latest reply into its next request. */

@@ -15,7 +15,7 @@ import {
   withAddedKeys,
 } from '../schema/definitions.js';
 import { limitsSchema } from '../schema/network.js';
-import { INHERIT_ENV_SCHEMA } from '../schema/nodes.js';
+import { INHERIT_ENV_SCHEMA, MAX_SCENARIO_NODES } from '../schema/nodes.js';
 import { GIVEN_SCHEMA, REQUEST_LIST_SCHEMA } from '../schema/steps.js';
 import { toleratesSchema } from '../schema/tolerates.js';
 import { SPEC_SECTIONS } from './definition.js';
@@ -264,6 +264,13 @@ export function systemFileSchema(registries: Registries, generator: GrammarSchem
       { type: 'array', minItems: 1, description: 'The values. One that is listed twice is drawn twice as often.' },
       'The settings of `config` for which each generated scenario draws a value, such as a snapshot interval.',
     ),
+    nodeCounts: {
+      description:
+        'The numbers of nodes with which the system must work. Edge cases and searches use only these. Without it, they use 3, 4, 5 and 11.',
+      ...listSchema({ type: 'integer', minimum: 1, maximum: MAX_SCENARIO_NODES }),
+      uniqueItems: true,
+      examples: ['[1, 2, 3, 11]'],
+    },
     accounts: mapOf(
       { type: 'integer', minimum: 0, maximum: Number.MAX_SAFE_INTEGER },
       'The initial balance of each account, or `{perNode: BALANCE}` for one account per node, named after it. Nodes receive them as `config.balances`.',

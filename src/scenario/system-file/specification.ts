@@ -2,11 +2,13 @@ import { statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { parseFindingId } from '../../../checkers/core/finding-id.js';
 import { CHECKERS } from '../../../checkers/registry.js';
+import { parseEdgeTarget } from '../../banks/system/edge-kinds.js';
 import { EXAMPLE_MARK, type MarkProblem, parseMarks } from '../../banks/system/marks.js';
 import { isOfNodeProtocol, listBankRequirements } from '../../banks/system/requirements.js';
 import type { System } from '../../banks/system/system.js';
 import type { Requirement } from '../../history/requirement.js';
 import { createScenarioDocument } from '../document.js';
+import { listArgumentNames } from '../edges/basis.js';
 import { ScenarioError } from '../scenario-error.js';
 import { readSourceFile } from '../source-file.js';
 import { unknownNameFields } from '../validate/unknown-name.js';
@@ -32,6 +34,7 @@ export function readSpecification(source: SystemFileSource, path: string, system
   );
   const ofBank = listBankRequirements(system.specifications).filter((one) => !isOfNodeProtocol(one));
   const lineOf = (offset: number) => text.slice(0, offset).split('\n').length;
+  const fields = Object.keys(system.operations).flatMap((name) => listArgumentNames(system, name));
   const offsets = new Map<string, number>();
   const owners = new Map<string, string>();
   for (const { requirement, offset } of marks) {
@@ -42,6 +45,8 @@ export function readSpecification(source: SystemFileSource, path: string, system
     else offsets.set(name, offset);
     if (ofBank.some((one) => one.name === name))
       report({ message: `${system.specifications!.at(-1)} has a requirement "${name}" too`, expected: 'another id' });
+    for (const { field } of (requirement.edges ?? []).map(parseEdgeTarget))
+      if (field !== undefined && !fields.includes(field)) report(unknownNameFields('argument', field, fields));
     for (const rule of rules) {
       const problem = findRuleProblem(rule, system);
       if (problem !== undefined) report(problem);

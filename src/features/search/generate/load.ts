@@ -1,5 +1,5 @@
 import type { SearchSetup } from '../../../banks/system/system.js';
-import { SESSION_CHECKS } from '../../../history/meaning.js';
+import { CHECKS_OF_ONE_CLIENT } from '../../../history/meaning.js';
 import { traitsOf } from '../../../history/traits.js';
 import { parseDuration } from '../../../hosts/node-api/duration.js';
 import type { Scenario } from '../../../scenario/scenario.js';
@@ -15,8 +15,6 @@ const MAX_EXTRA_LOAD = 3;
  * share of the calm phases therefore has only reads.
  */
 const READ_ONLY_CALM_SHARE = 0.3;
-/** These follow each client's operations, and a system may give their guarantees only to a client that stays with one node. */
-const CHECKS_OF_ONE_CLIENT = [...SESSION_CHECKS, 'serializability', 'message-log'];
 
 /**
  * Draws a workload without its length. A client that waits for a reply sends nothing to a deposed leader or to its

@@ -15,7 +15,7 @@ import { isSystemPath } from '../../../scenario/system-file/load.js';
  */
 export function openExploredScenario(argument: string): Scenario | undefined {
   if (Object.hasOwn(SYSTEMS, argument)) return openNamesake(argument);
-  const [path, ...more] = resolveScenarioFiles([argument], Object.keys(SYSTEMS));
+  const [path, ...more] = resolveScenarioFiles([argument], { otherNames: Object.keys(SYSTEMS) });
   if (more.length > 0)
     throw new UsageError(`explore runs one scenario, but ${argument} matches ${more.length + 1}. Name one of them.`);
   try {

@@ -1,0 +1,86 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { openConformanceScenarios } from '../../conform/select-scenarios.js';
+import { openSystemFile } from '../../run/open-system.js';
+import { authorOf } from '../../run/scenario-author.js';
+import { deriveEdgeScenarios } from './derive-edges.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'touchstone-derive-edges-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+let count = 0;
+function openSystem(keys, marks) {
+  const file = join(folder, `system-${++count}.yaml`);
+  if (marks !== undefined) writeFileSync(`${file}.md`, marks);
+  writeFileSync(file, JSON.stringify({ name: 'own', ...keys, ...(marks && { specification: `${file}.md` }) }));
+  return openSystemFile(file);
+}
+
+const namesOf = (system) => deriveEdgeScenarios(system).map(({ name }) => name.replace('reference-edge-', ''));
+
+function listRawRequests(system, name) {
+  const { steps } = deriveEdgeScenarios(system).find((one) => one.name === name).document;
+  return steps.flatMap(({ together = [] }) => together).filter(({ at }) => at === 'n1');
+}
+
+const ledger = (pay) => ({
+  accounts: { ann: 5, bob: 5 },
+  operations: { pay: { means: 'transfer', ...pay }, sheet: { means: 'balances' } },
+});
+const LEASES = { operations: { lease: { args: { ttl: { int: [1, 5] }, owner: 'unique' } } }, checks: ['invariants'] };
+
+test('retries are tested only if the file names the transaction ID, or its specification asks for them', () => {
+  expect(namesOf(openSystem(ledger({})))).not.toContain('late-retries');
+  expect(namesOf(openSystem(ledger({ rename: { tx: 'ref' } })))).toContain('late-retries');
+  expect(namesOf(openSystem(ledger({ args: { tx: 'tx' } })))).toContain('late-retries');
+  const mark = '<span id="once" class="must" data-edges="retries">A payment is booked once.</span>';
+  expect(namesOf(openSystem(ledger({}), mark))).toContain('late-retries');
+});
+
+test('clusters below three nodes are tried only if the file lists them', () => {
+  const sizesOf = (keys) => namesOf(openSystem({ ...LEASES, ...keys })).filter((name) => name.startsWith('size'));
+  expect(sizesOf({})).toEqual(['size-4', 'size-11']);
+  expect(sizesOf({ nodeCounts: [7, 1, 3] })).toEqual(['size-1', 'size-7']);
+  expect(sizesOf({ nodeCounts: [2] })).toEqual([]);
+});
+
+test('a flaw is in the words of the user, also at a path', () => {
+  const system = openSystem(ledger({ rename: { amount: 'money.cents' } }));
+  const amounts = listRawRequests(system, 'reference-edge-invalid-moves').map(({ raw }) => raw.money.cents);
+  expect(amounts).toEqual([1, 1, undefined, 1.5, -1]);
+});
+
+test('a value outside the range of a generator is invalid only if a mark says so', () => {
+  const ttls = (system, name) => listRawRequests(system, name).flatMap(({ raw }) => (raw.owner ? [raw.ttl] : []));
+  expect(ttls(openSystem(LEASES), 'should-edge-invalid')).toEqual([undefined, '1', 1.5]);
+  const marked = openSystem(
+    LEASES,
+    '<span id="ttl" class="must" data-edges="invalid:ttl=zero" data-codes="22">No 0.</span>',
+  );
+  expect(listRawRequests(marked, 'reference-edge-invalid')).toMatchObject([
+    { raw: { ttl: 0 }, expect: { code: { oneOf: [22, 11] } }, requirement: 'ttl' },
+  ]);
+});
+
+test.each([
+  ['invalid:tll', /no argument "tll"|unknown argument "tll"/],
+  ['invalid:ttl=huge', /no flaw "huge"/],
+  ['sizes:3', /too many parts/],
+])('refuses the mark %s', (word, message) => {
+  expect(() => openSystem(LEASES, `<span id="a" class="must" data-edges="${word}">Text.</span>`)).toThrow(message);
+});
+
+test('an operation follows those whose results it needs, and each scenario is valid and counts as generated', () => {
+  const operations = {
+    cancel: { args: { id: { from: 'book.id' } } },
+    book: { args: { key: { text: ['k', 'unique'] } } },
+  };
+  const scenarios = openConformanceScenarios(openSystem({ operations, checks: ['invariants'] }));
+  expect(scenarios.length).toBeGreaterThan(6);
+  expect(scenarios.filter(({ source }) => authorOf({ scenario: source }) === 'user')).toEqual([]);
+});
+
+test('a system without a safety check has none', () => {
+  expect(namesOf(openSystem({ operations: LEASES.operations }))).toEqual([]);
+});

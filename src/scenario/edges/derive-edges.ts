@@ -1,0 +1,81 @@
+/**
+ * Derives the edge scenarios of a bank or a system file from its operations, their meanings and schemas, and the marks of its
+ * specification. They depend on nothing else, so a name always stands for the same scenario.
+ *
+ * Each varies one thing that ordinary workloads leave alone. It assumes only what the node protocol or a mark states. A node may
+ * answer an unusual request with an error, but a wrong result is found by the system's checks, as in any run.
+ */
+
+import { BASIC_CHECKS } from '../../../checkers/registry.js';
+import { isOfNodeProtocol, requirementsOf } from '../../banks/system/requirements.js';
+import type { EdgeSetup, System } from '../../banks/system/system.js';
+import { REVISION } from '../../history/revision.js';
+import { createEdgeBasis, type Edge, type EdgeBasis, type EdgeOptions, type Fields } from './basis.js';
+import { rejectInvalidRequests } from './invalid-requests.js';
+import { loseReplies, repeatRequests, runLong, useOtherSize } from './unusual-loads.js';
+import {
+  addUnknownFields,
+  dumpLaterPage,
+  queryOutcomes,
+  repeatInit,
+  retryLate,
+  startFromZero,
+  useLargeNumbers,
+  useOddIds,
+} from './unusual-requests.js';
+
+export interface EdgeScenario {
+  /** Such as `reference-edge-odd-ids`. That of a `should` begins with `should-edge-`. */
+  name: string;
+  /** What it tests. */
+  comment: string;
+  /** The scenario, without its key `system`. */
+  document: Fields & { scenario: string };
+}
+
+/** A design may need three nodes, so a system file gets smaller clusters only if it lists them. */
+const DEFAULT_SETUPS: readonly EdgeSetup[] = [{ nodes: 3 }, { nodes: 4 }, { nodes: 11 }];
+
+const VARIATIONS: readonly ((basis: EdgeBasis) => Edge[])[] = [
+  runLong,
+  loseReplies,
+  addUnknownFields,
+  useLargeNumbers,
+  startFromZero,
+  useOddIds,
+  retryLate,
+  repeatRequests,
+  repeatInit,
+  queryOutcomes,
+  dumpLaterPage,
+  rejectInvalidRequests,
+];
+
+/** Servers and Maelstrom's workloads are not bound by the node protocol. Without a safety check, nothing could judge a result. */
+export function hasEdgeScenarios(system: System): boolean {
+  return (
+    requirementsOf(system).some(isOfNodeProtocol) && !system.spec.checks.every((name) => BASIC_CHECKS.includes(name))
+  );
+}
+
+export function deriveEdgeScenarios(system: System, options: EdgeOptions = {}): EdgeScenario[] {
+  if (!hasEdgeScenarios(system)) return [];
+  const [usual, ...others] = (system.edgeSetups ?? DEFAULT_SETUPS).map((setup) =>
+    createEdgeBasis(system, setup, options),
+  );
+  const edges = [...VARIATIONS.flatMap((vary) => vary(usual)), ...others.flatMap(useOtherSize)];
+  return edges.map(({ name, title, comment, requirements, keys }) => {
+    const names = requirements.length === 0 ? undefined : requirements.map((one) => one.name);
+    const document = { scenario: title, revision: REVISION, generated: true, requirements: names, ...keys };
+    return {
+      name: `${requirements[0]?.level === 'should' ? 'should' : 'reference'}-edge-${name}`,
+      comment,
+      // This drops the keys that are undefined.
+      document: JSON.parse(JSON.stringify(document)),
+    };
+  });
+}
+
+export function isEdgeName(name: string): boolean {
+  return /^(reference|should)-edge-/.test(name);
+}

@@ -1,0 +1,210 @@
+/**
+ * Derives invalid requests. Each has one flaw in one field of a valid body, or an unknown type.
+ *
+ * A generator says which values a workload sends, not which ones are valid. So a value counts as a flaw only if a schema or the
+ * meaning of the field excludes it, or if a mark of the specification names it.
+ */
+
+import { FLAWS, type Flaw } from '../../banks/system/edge-kinds.js';
+import { ERROR_CODES } from '../../history/error-codes.js';
+import { isMoneyOperation, meaningOf } from '../../history/meaning.js';
+import { readFieldPath, withFieldPath } from '../../history/rename.js';
+import type { Requirement } from '../../history/requirement.js';
+import type { Body } from '../../hosts/node-api/message.js';
+import { TX_ARGUMENT } from '../../run/clients/operation-builders.js';
+import { groupByKey } from '../../support/collections.js';
+import {
+  argumentSchemasOf,
+  buildFirstRequest,
+  drawCall,
+  type Edge,
+  type EdgeBasis,
+  type EdgeCall,
+  type EdgeMark,
+  type Fields,
+  findMarked,
+  listArgumentNames,
+  listEdgeMarks,
+} from './basis.js';
+import { findLedger, listBasicMoves } from './moves.js';
+import { createScript } from './script.js';
+
+interface RequestField {
+  /** Its name for the checks, and its path in the body. */
+  name: string;
+  path: string;
+  schema: Fields;
+  isRequired: boolean;
+  isMoney: boolean;
+}
+
+interface InvalidRequest {
+  at: string;
+  body: Fields;
+  requirement: Requirement;
+  codes: readonly number[];
+  /** Whether it is a move that no ledger can make sense of, so that no balance may change. */
+  isImpossibleMove?: boolean;
+}
+
+/** Returns the value that gives a field this flaw, or no element if its type cannot have it. */
+function makeFlawed(flaw: Flaw, valid: unknown): unknown[] {
+  const ofInteger = { mistyped: '1', fractional: 1.5, negative: -1, zero: 0 };
+  const ofText = { mistyped: 7, empty: '', unknown: 'nonsense' };
+  const others = typeof valid === 'string' ? ofText : { mistyped: 'nonsense' };
+  const values: Partial<Record<Flaw, unknown>> = {
+    missing: undefined,
+    ...(Number.isInteger(valid) ? ofInteger : others),
+  };
+  return flaw in values ? [values[flaw]] : [];
+}
+
+/** Returns the flaws that are invalid whatever the specification says. */
+function listCertainFlaws({ name, schema, isRequired, isMoney }: RequestField): Flaw[] {
+  // The schemas allow any integer as an amount, because a scenario may send one.
+  const isPositive = (isMoney && name === 'amount') || schema.minimum === 1;
+  const applies: Record<Flaw, boolean> = {
+    missing: isRequired,
+    mistyped: schema.type !== undefined,
+    fractional: schema.type === 'integer',
+    negative: isPositive,
+    zero: isPositive,
+    empty: schema.minLength === 1,
+    unknown: schema.enum !== undefined,
+  };
+  return FLAWS.filter((flaw) => applies[flaw]);
+}
+
+/** A built-in system has a schema for each request. For a system file, the arguments of the operation stand in for it. */
+function listFields(basis: EdgeBasis, { operation }: EdgeCall, body: Body): RequestField[] {
+  const { spec, operations } = basis.system;
+  const { meaning, arguments: argumentSchema } = operations[operation];
+  const written = Object(spec.messages[body.type]?.body);
+  const { properties = {}, required = [] } = written.properties ? written : Object(argumentSchema);
+  const isMoney = isMoneyOperation(meaningOf(spec, operation)) && Object.keys(basis.balances).length > 0;
+  // A client's library sets the other fields, such as a clock, whatever its caller asks for.
+  const isChosen = ([name, schema]: [string, Fields]) =>
+    name in argumentSchemasOf(basis, operation) || 'enum' in schema;
+  return Object.entries<Fields>(properties)
+    .filter(isChosen)
+    .map(([name, schema]) => {
+      // A node need not look at a transaction ID that no schema of a request describes.
+      const isUnspecified = schema === TX_ARGUMENT;
+      const path = meaning?.rename?.[name] ?? name;
+      return { name, path, schema: isUnspecified ? {} : schema, isRequired: required.includes(name), isMoney };
+    })
+    .filter(({ path }) => readFieldPath(body, path) !== undefined);
+}
+
+/** Returns a valid call of each operation, with one for each type of request that moves money. */
+function listValidCalls(basis: EdgeBasis, at: string): EdgeCall[] {
+  const ledger = findLedger(basis);
+  const moves = ledger === undefined ? [] : listBasicMoves(ledger, 1);
+  const others = [...basis.updates, ...basis.reads].filter(
+    (name) => !ledger?.operations.includes(name) && basis.system.operations[name].references === undefined,
+  );
+  return [
+    ...moves.map(({ from, to }) => ledger!.move({ from, to, amount: 1 }, at)),
+    ...others.map((name) => drawCall(basis, name, at, { round: 0 })),
+  ];
+}
+
+/** The mark that says most about a flaw decides. */
+const rankOf = ({ field, flaw }: EdgeMark) => Number(field !== undefined) + Number(flaw !== undefined);
+
+function listFlawedRequests(basis: EdgeBasis, call: EdgeCall, nextTx: () => string): InvalidRequest[] {
+  const sample = buildFirstRequest(basis, call, 't')!;
+  const marks = listEdgeMarks(basis, 'invalid').sort((a, b) => rankOf(a) - rankOf(b));
+  return listFields(basis, call, sample).flatMap((field) => {
+    const names = listArgumentNames(basis.system, call.operation, field.name);
+    const own = marks.filter((mark) => mark.field === undefined || names.includes(mark.field));
+    const named = own.filter((mark) => mark.field !== undefined);
+    const asked = named.flatMap(({ flaw }): Flaw[] => (flaw === undefined ? ['missing', 'mistyped'] : [flaw as Flaw]));
+    const isAccount = argumentSchemasOf(basis, call.operation)[field.name]?.format === 'account';
+    return [...new Set([...listCertainFlaws(field), ...asked])].flatMap((flaw) => {
+      const { requirement } = own.findLast((mark) => (mark.flaw ?? flaw) === flaw) ?? {};
+      if (requirement === undefined) return [];
+      const usual = [ERROR_CODES.malformedRequest.code, ...(isAccount ? [ERROR_CODES.keyDoesNotExist.code] : [])];
+      const isImpossible = field.name !== 'tx' && ['missing', 'negative', 'fractional'].includes(flaw);
+      return makeFlawed(flaw, readFieldPath(sample, field.path)).map((value) => ({
+        at: call.at,
+        body: withFieldPath(buildFirstRequest(basis, call, nextTx()), field.path.split('.'), value),
+        requirement,
+        codes: requirement.codes ?? usual,
+        isImpossibleMove: field.isMoney && isImpossible && basis.updates.includes(call.operation),
+      }));
+    });
+  });
+}
+
+function listInvalidRequests(basis: EdgeBasis): InvalidRequest[] {
+  let count = 0;
+  const nextTx = () => `bad-${++count}`;
+  const requirement = findMarked(basis, 'unknown-type').at(-1);
+  const codes = requirement?.codes ?? [ERROR_CODES.notSupported.code];
+  return basis.contacts.flatMap((at) => {
+    const calls = listValidCalls(basis, at).filter((call) => buildFirstRequest(basis, call, 't') !== undefined);
+    const byType = groupByKey(calls, (call) => buildFirstRequest(basis, call, 't')!.type);
+    // A table of handlers must not take the properties of every object for types.
+    const unknownTypes = requirement === undefined ? [] : ['nonsense', 'constructor'];
+    return [
+      ...unknownTypes.map((type) => ({ at, body: { type }, requirement: requirement!, codes })),
+      ...[...byType.values()].flatMap(([call]) => listFlawedRequests(basis, call, nextTx)),
+    ];
+  });
+}
+
+const MAX_CLIENTS = 50;
+
+/** The requests have different clients, so that none depends on another. */
+function toSteps({ isExact, system }: EdgeBasis, requests: readonly InvalidRequest[]): Fields[] {
+  const mayBeUnavailable = !isExact || system.groups !== undefined;
+  const steps = requests.map(({ at, body, requirement, codes }, i) => {
+    const allowed = [...codes, ...(mayBeUnavailable ? [ERROR_CODES.temporarilyUnavailable.code] : [])];
+    const expect = { code: allowed.length === 1 ? allowed[0] : { oneOf: allowed } };
+    return { client: `r${(i % MAX_CLIENTS) + 1}`, at, raw: body, expect, requirement: requirement.name };
+  });
+  // A node of an unknown design may ignore them all, and the clients must not wait for it one after the other.
+  return isExact ? steps : [{ together: steps }];
+}
+
+/** Valid requests before the invalid ones give a node some state, and those after them show that it still works. */
+export function rejectInvalidRequests(basis: EdgeBasis): Edge[] {
+  const { system, isExact, contacts } = basis;
+  const hasKnownBalances = !isExact && findLedger(basis) && system.finalRead && !system.setup && !system.given;
+  const isApart = ({ isImpossibleMove }: InvalidRequest) => Boolean(hasKnownBalances && isImpossibleMove);
+  const all = listInvalidRequests(basis);
+  const byLevel = groupByKey(
+    all.filter((one) => !isApart(one) || one.requirement.level === 'must'),
+    ({ requirement }) => requirement.level,
+  );
+  const edges = Array.from(byLevel, ([level, requests]): Edge => {
+    const script = createScript(basis);
+    for (const [round, at] of contacts.entries()) script.round(at, { round });
+    for (const step of toSteps(basis, requests)) script.add(step);
+    for (const [round, at] of contacts.entries()) script.round(at, { round: contacts.length + round });
+    return {
+      name: 'invalid',
+      title: level === 'must' ? 'invalid requests get their error codes' : 'malformed requests get error 12',
+      comment: 'Each raw request has one flaw. It gets an error and changes nothing.',
+      requirements: [...new Set(requests.map(({ requirement }) => requirement))],
+      keys: script.finish(),
+    };
+  });
+  const impossible = all.filter((one) => isApart(one) && one.requirement.level === 'should');
+  return impossible.length === 0 ? edges : [...edges, keepBalances(basis, impossible)];
+}
+
+/** No checker knows what an invalid request does if a node accepts it. But if nothing else is sent, the balances are known. */
+function keepBalances(basis: EdgeBasis, requests: readonly InvalidRequest[]): Edge {
+  const script = createScript(basis);
+  for (const step of toSteps(basis, requests)) script.add(step);
+  const balances = Object.fromEntries(Object.keys(basis.balances).map((account) => [account, 10]));
+  return {
+    name: 'invalid-moves',
+    title: 'invalid requests move no money',
+    comment: 'Each raw request lacks an account or a valid amount. Whatever its reply is, no balance may change.',
+    requirements: [],
+    keys: { ...script.finish(), finally: { balances } },
+  };
+}

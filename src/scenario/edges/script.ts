@@ -1,0 +1,74 @@
+/** Writes the steps of an edge scenario. If the specification fixes the results, a model of the balances supplies them. */
+
+import {
+  clientAt,
+  type Drawing,
+  describeCluster,
+  drawCall,
+  type EdgeBasis,
+  type EdgeCall,
+  type Fields,
+  withSourceOperations,
+} from './basis.js';
+import { createBalanceModel, findLedger, type Move } from './moves.js';
+
+interface StepOptions {
+  at?: string;
+  requirement?: string | undefined;
+  /** Further keys of the step. */
+  keys?: Fields;
+  /** Expects nothing, and does not wait until the nodes have settled. */
+  isHurried?: boolean;
+}
+
+export interface Script {
+  add(step: Fields): void;
+  call(call: EdgeCall, keys?: Fields): void;
+  /** Requests a move, and returns the result that the model gives it. The system must have a ledger. */
+  move(move: Move, options?: StepOptions): string;
+  /** Calls each operation of the mix once at a node, the updates first. A ledger moves one coin. */
+  round(at: string, drawing: Drawing, options?: StepOptions): void;
+  /** Ends the script with a read of each account, and returns the keys of its scenario. */
+  finish(): Fields;
+}
+
+export function createScript(basis: EdgeBasis, initialBalance = 10): Script {
+  const { isExact, warmUpMs, contacts } = basis;
+  const ledger = findLedger(basis);
+  const model = ledger && createBalanceModel(ledger, initialBalance);
+  const steps: Fields[] = warmUpMs === 0 ? [] : [{ wait: `${warmUpMs}ms` }];
+
+  function call({ at, operation, args }: EdgeCall, keys: Fields = {}): void {
+    steps.push({ client: clientAt(basis, at), at, do: { [operation]: args }, ...keys });
+  }
+
+  function move(one: Move, { at = contacts[0], requirement, keys, isHurried }: StepOptions = {}): string {
+    const result = model!.move(one);
+    call(ledger!.move(one, at), { ...keys, ...(isExact && !isHurried && { expect: { result }, requirement }) });
+    // Without a pause, money may still be in flight, or an account locked.
+    if (!isHurried) steps.push({ until: 'settled' });
+    return result;
+  }
+
+  return {
+    add: (step) => void steps.push(step),
+    call,
+    move,
+    round(at, drawing, options = {}) {
+      const [from, to] = ledger?.accounts ?? [];
+      if (ledger !== undefined) move({ from, to, amount: 1 }, { ...options, at });
+      const others = withSourceOperations(basis, [...basis.updates, ...basis.reads]).filter(
+        (name) => !isExact || !ledger?.operations.includes(name),
+      );
+      for (const operation of others) call(drawCall(basis, operation, at, drawing), options.keys);
+    },
+    finish() {
+      for (const [account, balance] of Object.entries(model?.balances ?? {})) {
+        const read = ledger!.read(account);
+        if (read !== undefined) call(read, isExact ? { expect: { balance } } : {});
+      }
+      const finalState = isExact && model && { finally: { balances: model.balances } };
+      return { ...describeCluster(basis, ledger?.configure(initialBalance)), steps, ...finalState };
+    },
+  };
+}

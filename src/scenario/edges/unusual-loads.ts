@@ -1,0 +1,106 @@
+/** Workloads that are unusual in one way: their length, their number of nodes, or what happens to the clients' messages. */
+
+import { CHECKS_OF_ONE_CLIENT } from '../../history/meaning.js';
+import {
+  buildFirstRequest,
+  describeCluster,
+  drawCall,
+  type Edge,
+  type EdgeBasis,
+  type Fields,
+  findMarked,
+} from './basis.js';
+import { findLedger } from './moves.js';
+import { recognizesRetries } from './unusual-requests.js';
+
+const NETWORK = { delay: { exponential: '3ms' } };
+const CLIENTS = ['c1', 'c2', 'c3'];
+
+/** Returns the keys of a scenario with this workload. Each account of a ledger starts with `balance`. */
+function describeLoad(basis: EdgeBasis, workload: Fields, balance = 10): Fields {
+  const { system, setup, isExact, warmUpMs } = basis;
+  const mayMove = setup.anyNode ?? system.movesClients ?? false;
+  const mayRedirect = mayMove || !system.spec.checks.some((name) => CHECKS_OF_ONE_CLIENT.includes(name));
+  // The clients of a built-in protocol wait for a leader by themselves.
+  const patience = !isExact && {
+    periods: [{ at: '0ms', for: `${warmUpMs}ms`, think: `${2 * warmUpMs}ms` }],
+    think: { uniform: ['0ms', '20ms'] },
+    ...(mayRedirect && basis.contacts.length > 1 && { redirect: true }),
+  };
+  const usual = { mix: setup.mix, amount: [1, 6], route: mayMove ? 'any' : 'own', ...patience };
+  return { ...describeCluster(basis, findLedger(basis)?.configure(balance)), workload: { ...usual, ...workload } };
+}
+
+const SIZE_TITLES: Readonly<Record<number, string>> = { 1: 'a single node', 2: 'a pair of nodes', 11: 'eleven nodes' };
+
+export function useOtherSize(basis: EdgeBasis): Edge[] {
+  const { length: count } = basis.nodes;
+  const operations = basis.isExact ? Math.max(12, 2 * count) : Math.max(30, 4 * count);
+  return [
+    {
+      name: `size-${count}`,
+      title: SIZE_TITLES[count] ?? `${count} nodes`,
+      comment: 'Nothing may assume three nodes, or that a name has one digit.',
+      requirements: findMarked(basis, 'sizes'),
+      keys: { ...describeLoad(basis, { clients: count, operations }), network: NETWORK },
+    },
+  ];
+}
+
+export function runLong(basis: EdgeBasis): Edge[] {
+  return [
+    {
+      name: 'long-run',
+      title: 'a long run',
+      comment: 'Counters, logs and tables grow past the sizes that the other scenarios reach.',
+      requirements: findMarked(basis, 'long-run'),
+      keys: { ...describeLoad(basis, { clients: CLIENTS.length, operations: 300 }, 1000), network: NETWORK },
+    },
+  ];
+}
+
+function listRequestTypes(basis: EdgeBasis, operations: readonly string[]): string[] {
+  const calls = operations.map((name) => drawCall(basis, name, basis.nodes[0], { round: 0 }));
+  return [...new Set(calls.flatMap((call) => buildFirstRequest(basis, call, 't')?.type ?? []))];
+}
+
+/** Nodes may forward requests and replies to each other, so each fault names a client. */
+export function loseReplies(basis: EdgeBasis): Edge[] {
+  const requests = listRequestTypes(basis, findLedger(basis)?.operations ?? basis.updates);
+  const replies = Object.entries(basis.system.spec.messages).flatMap(([type, { answers = '', alsoAnswers = [] }]) =>
+    [answers, alsoAnswers].flat().some((request) => requests.includes(request)) ? type : [],
+  );
+  if (replies.length === 0) return [];
+  // With fewer operations, the reply to every update might be lost, which would leave the run undecided.
+  const load = describeLoad(basis, { clients: CLIENTS.length, operations: 54, amount: [4, 12], redirect: undefined });
+  const faults = replies.flatMap((message) => CLIENTS.map((to) => ({ at: '0ms', loss: 0.3, only: { message, to } })));
+  return [
+    {
+      name: 'lost-replies',
+      title: 'replies and refusals are lost',
+      comment: 'Clients never learn some results, so later reads must show what became of those requests.',
+      requirements: findMarked(basis, 'lost-replies'),
+      keys: { ...load, faults, limits: { ...basis.setup.limits, timeout: '1s' } },
+    },
+  ];
+}
+
+/** Only the checks of money know a step that repeats a `tx` as a retry. For the others, the network repeats the request. */
+export function repeatRequests(basis: EdgeBasis): Edge[] {
+  const moves = findLedger(basis)?.operations ?? [];
+  const withTx = basis.updates.filter((name) => !moves.includes(name) && recognizesRetries(basis, name));
+  const faults = listRequestTypes(basis, withTx).flatMap((message) =>
+    CLIENTS.map((from) => ({ at: '0ms', duplicate: 0.5, only: { message, from } })),
+  );
+  if (faults.length === 0) return [];
+  const load = describeLoad(basis, { clients: CLIENTS.length, operations: 60 });
+  return [
+    {
+      name: 'repeated-requests',
+      title: 'requests arrive twice',
+      comment: 'A request with the transaction ID of an earlier one is a retry, and must not take effect again.',
+      requirements: findMarked(basis, 'retries'),
+      keys: { ...load, network: NETWORK, faults, tolerates: { duplication: true } },
+    },
+  ];
+}

@@ -1,0 +1,231 @@
+/** Scripts of valid requests that are unusual in one way, which must not change their results. */
+
+import { UNKNOWN_FIELD } from '../../banks/system/peers.js';
+import { isOfNodeProtocol } from '../../banks/system/requirements.js';
+import { ERROR_CODES } from '../../history/error-codes.js';
+import { TX_ARGUMENT } from '../../run/clients/operation-builders.js';
+import {
+  argumentSchemasOf,
+  drawCall,
+  type Edge,
+  type EdgeBasis,
+  type Fields,
+  findMarked,
+  listArgumentNames,
+  listEdgeMarks,
+  withSourceOperations,
+} from './basis.js';
+import { type EdgeLedger, findLedger, listBasicMoves } from './moves.js';
+import { createScript, type Script } from './script.js';
+
+/** Requests the basic moves at each contact, and returns them with the results of the model. */
+function runBasicMoves({ contacts }: EdgeBasis, ledger: EdgeLedger, script: Script, unit: number) {
+  return contacts.flatMap((at, i) =>
+    listBasicMoves(ledger, unit, i === 0 ? 't' : `${at}-t`).map((move) => ({
+      move,
+      at,
+      result: script.move(move, { at }),
+    })),
+  );
+}
+
+/** It has more digits than a float of 32 bits or `%g` keeps. */
+const LARGE_UNIT = 10_000_000_000_001;
+/** An operation may need thousands of unique values, which must all stay below 2^53. */
+const LARGE_OFFSET = 10_000_000_001;
+
+export function useLargeNumbers(basis: EdgeBasis): Edge[] {
+  const { contacts, balances } = basis;
+  const ledger = findLedger(basis);
+  // Deposits must not take the total past 2^53.
+  const unit = Math.min(LARGE_UNIT, Math.floor(Number.MAX_SAFE_INTEGER / (30 * Object.keys(balances).length)));
+  const script = createScript(basis, 10 * unit);
+  if (ledger !== undefined) runBasicMoves(basis, ledger, script, unit);
+  else
+    for (const [round, at] of [...contacts, ...contacts].entries()) script.round(at, { round, offset: LARGE_OFFSET });
+  const keys = script.finish();
+  if (!/\d{11}/.test(JSON.stringify(keys.steps))) return [];
+  return [
+    {
+      name: ledger ? 'large-amounts' : 'large-numbers',
+      title: ledger ? 'large amounts' : 'large numbers',
+      comment: 'These integers need far more than 32 bits.',
+      requirements: findMarked(basis, 'large-numbers'),
+      keys,
+    },
+  ];
+}
+
+export function startFromZero(basis: EdgeBasis): Edge[] {
+  const ledger = findLedger(basis);
+  const requirements = findMarked(basis, 'zero-balances');
+  if (ledger === undefined || requirements.length === 0) return [];
+  const script = createScript(basis, 0);
+  runBasicMoves(basis, ledger, script, 1);
+  const comment = 'An initial balance of zero is no missing setting.';
+  return [{ name: 'zero-balances', title: 'every account starts empty', comment, requirements, keys: script.finish() }];
+}
+
+/** Pairs of these become equal if a node changes their case, trims them, parses them as numbers or keeps only a prefix. */
+const ODD_IDS = [
+  'überweisung-€-😀',
+  'a',
+  'A',
+  'a ',
+  '1',
+  '01',
+  '__proto__',
+  'constructor',
+  'x:"y",\\/z',
+  `${'long'.repeat(30)}1`,
+  `${'long'.repeat(30)}2`,
+];
+
+/** Returns the arguments of an operation that hold its transaction ID. */
+function listTxArguments(basis: EdgeBasis, operation: string): string[] {
+  return Object.entries(argumentSchemasOf(basis, operation)).flatMap(([name, schema]) =>
+    schema === TX_ARGUMENT ? name : [],
+  );
+}
+
+/** A node may parse any other text, unless the specification says that it is opaque. */
+function listOpaqueArguments(basis: EdgeBasis, operation: string): string[] {
+  const marked = listEdgeMarks(basis, 'odd-ids').map(({ field }) => field);
+  const isMarked = (name: string) =>
+    listArgumentNames(basis.system, operation, name).some((one) => marked.includes(one));
+  return Object.entries(argumentSchemasOf(basis, operation)).flatMap(([name, { type, format }]) => {
+    const mayBeText = format === undefined && (type === undefined || type === 'string');
+    return (name === 'key' && type === 'string') || (mayBeText && isMarked(name)) ? name : [];
+  });
+}
+
+export function useOddIds(basis: EdgeBasis): Edge[] {
+  const { contacts, updates, reads } = basis;
+  const ledger = findLedger(basis);
+  const script = createScript(basis, 100 * contacts.length);
+  // The same ID at another node would be a retry.
+  const ids = contacts.flatMap((at, i) => ODD_IDS.map((id) => ({ at, id: i === 0 ? id : `${i}${id}` })));
+  const withTx = updates.find((name) => listTxArguments(basis, name).length > 0);
+  const listOdd = (name: string) => [
+    ...listOpaqueArguments(basis, name),
+    ...(name === withTx ? listTxArguments(basis, name) : []),
+  ];
+  function callWithIds(operations: readonly string[]): void {
+    for (const [round, { at, id }] of ids.entries())
+      for (const operation of withSourceOperations(basis, operations)) {
+        const call = drawCall(basis, operation, at, { round });
+        script.call({
+          ...call,
+          args: { ...call.args, ...Object.fromEntries(listOdd(operation).map((name) => [name, id])) },
+        });
+      }
+  }
+  if (ledger?.hasTx) {
+    const [from, to] = ledger.accounts;
+    for (const [i, { at, id }] of ids.entries())
+      script.move({ from, to, amount: (i % ODD_IDS.length) + 1, tx: id }, { at, isHurried: i < ids.length - 1 });
+  } else if (updates.some((name) => listOdd(name).length > 0)) {
+    callWithIds([...updates.filter((name) => listOdd(name).length > 0), ...reads]);
+    // A later update may have changed what an earlier ID names.
+    callWithIds(reads.filter((name) => listOdd(name).length > 0));
+  } else return [];
+  return [
+    {
+      name: 'odd-ids',
+      title: withTx === undefined ? 'unusual IDs' : 'unusual transaction IDs',
+      comment: 'An ID is any string that is not empty, and IDs that differ at all name different things.',
+      requirements: findMarked(basis, 'odd-ids'),
+      keys: script.finish(),
+    },
+  ];
+}
+
+export function addUnknownFields(basis: EdgeBasis): Edge[] {
+  const requirements = findMarked(basis, 'unknown-fields');
+  const requirement = requirements.at(-1)?.name;
+  const rejections = [ERROR_CODES.notSupported.code, ERROR_CODES.malformedRequest.code];
+  const expect = { anyOf: ['ok', 'refused', { code: { noneOf: rejections } }] };
+  const keys = { extra: UNKNOWN_FIELD, expect, requirement };
+  const script = createScript(basis);
+  for (const [round, at] of [...basis.contacts, ...basis.contacts].entries())
+    script.round(at, { round }, { requirement, keys });
+  const comment = 'A field that the specification does not mention changes nothing.';
+  return [
+    { name: 'unknown-fields', title: 'requests with unknown fields', comment, requirements, keys: script.finish() },
+  ];
+}
+
+/** A system promises to recognize a retry if its file names the transaction ID, or if its specification says so. */
+export function recognizesRetries(basis: EdgeBasis, operation: string): boolean {
+  const isSpecified = !findMarked(basis, 'retries').every(isOfNodeProtocol);
+  return (
+    listTxArguments(basis, operation).length > 0 && (isSpecified || !basis.system.operations[operation].hasImpliedTx)
+  );
+}
+
+/** More than a cache of 256 transactions holds. */
+const LATER_MOVES = 300;
+
+export function retryLate(basis: EdgeBasis): Edge[] {
+  const { contacts } = basis;
+  const ledger = findLedger(basis);
+  if (!ledger?.operations.every((name) => recognizesRetries(basis, name))) return [];
+  const requirements = findMarked(basis, 'retries');
+  const script = createScript(basis, 10_000);
+  const moves = runBasicMoves(basis, ledger, script, basis.isExact ? 1000 : 100);
+  const [from, to] = ledger.accounts;
+  for (let i = 1; i <= LATER_MOVES; i++)
+    script.move({ from, to, amount: 1 }, { at: contacts[i % contacts.length], isHurried: i < LATER_MOVES });
+  for (const { move, at } of moves) script.move(move, { at, requirement: requirements.at(-1)?.name });
+  const comment = 'Each of the first requests is repeated after hundreds of others, and still has its first result.';
+  const title = 'retries after hundreds of other requests';
+  return [{ name: 'late-retries', title, comment, requirements, keys: script.finish() }];
+}
+
+export function repeatInit(basis: EdgeBasis): Edge[] {
+  const { contacts, nodes } = basis;
+  const requirements = findMarked(basis, 'second-init');
+  const script = createScript(basis);
+  for (const [round, at] of contacts.entries()) script.round(at, { round });
+  for (const probe of nodes) script.add({ probe, requirement: requirements.at(-1)?.name });
+  for (const [round, at] of contacts.entries()) script.round(at, { round: contacts.length + round });
+  const comment = 'On NATS, init may come again at any time. A node replies, and keeps its state.';
+  return [{ name: 'second-init', title: 'init arrives again', comment, requirements, keys: script.finish() }];
+}
+
+/** Sends one of the harness's final reads, which a node need not support. */
+function askAsHarness(script: Script, at: string, raw: Fields, expected: Fields, requirement: string): void {
+  const expect = { anyOf: [expected, { code: ERROR_CODES.notSupported.code }] };
+  script.add({ client: 'r1', at, raw, expect, requirement });
+}
+
+export function queryOutcomes(basis: EdgeBasis): Edge[] {
+  const ledger = findLedger(basis);
+  const requirements = findMarked(basis, 'outcomes');
+  if (ledger === undefined || requirements.length === 0) return [];
+  const script = createScript(basis);
+  const query = (at: string, tx: unknown, outcome: string) =>
+    askAsHarness(script, at, { type: 'outcome', tx }, { outcome }, requirements.at(-1)!.name);
+  for (const { move, at, result } of runBasicMoves(basis, ledger, script, 1))
+    query(ledger.move(move, at).at, move.tx, result === 'applied' ? 'applied' : 'never');
+  query(basis.nodes[0], 'not-sent', 'unknown');
+  const comment =
+    'A node knows what became of the transactions that it decided, and makes no claim about one that it never saw.';
+  return [
+    { name: 'outcomes', title: 'outcomes of decided transactions', comment, requirements, keys: script.finish() },
+  ];
+}
+
+export function dumpLaterPage(basis: EdgeBasis): Edge[] {
+  const ledger = findLedger(basis);
+  const requirements = findMarked(basis, 'dump-after');
+  if (ledger === undefined || requirements.length === 0) return [];
+  const [at] = basis.nodes;
+  const held = Object.keys(basis.balances).filter((account) => basis.placement.holders(account).includes(at));
+  const script = createScript(basis);
+  script.move(listBasicMoves(ledger, 1)[0]);
+  const expected = { 'accounts.length': { between: [0, held.length - 1] } };
+  askAsHarness(script, at, { type: 'dump', after: held[0] }, expected, requirements.at(-1)!.name);
+  const comment = 'In any order of the accounts, the page that follows one of them does not have all.';
+  return [{ name: 'dump-after', title: 'a later page of a dump', comment, requirements, keys: script.finish() }];
+}

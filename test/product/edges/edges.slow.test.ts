@@ -1,0 +1,96 @@
+/** `conform` on systems that have no scenario file. */
+
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { runCli } from '../../support/cli/run-cli.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'touchstone-edges-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+cpSync(join(PACKAGE_ROOT, 'test/product/edges/testdata'), folder, { recursive: true });
+const SYSTEM = join(folder, 'system.yaml');
+
+/** Returns the exit code, and the requirements that did not pass. `--first` leaves out the generated search. */
+async function conform(system, ...flags) {
+  const args = ['conform', system, '--sim', '--jobs', '1', '--no-shrink', '--json', '--out', join(folder, 'runs')];
+  const { code, out, err } = await runCli([...args, ...flags]);
+  const { requirements } =
+    out === '' ? { requirements: [{ name: err, status: 'broken' }] } : JSON.parse(out).conformance;
+  return {
+    code,
+    failed: requirements.filter(({ status }) => ['broken', 'suspected'].includes(status)).map(({ name }) => name),
+  };
+}
+
+const withBug = (bug) => ['--node', `node ${join(folder, 'notes.mjs')} ${bug}`];
+
+test('a correct node passes every edge case', async () => {
+  expect(await conform(SYSTEM, '--first', '99')).toEqual({ code: 0, failed: [] });
+});
+
+test.each([
+  ['overflows', 'reference-edge-long-run', 'no-exit'],
+  ['strict', 'reference-edge-unknown-fields', 'unknown-fields'],
+  ['int32', 'reference-edge-large-numbers', 'large-integers'],
+  ['folds-case', 'reference-edge-odd-ids', 'any-tx'],
+  ['forgets-refs', 'reference-edge-repeated-requests', 'retry'],
+  ['sorts-names', 'reference-edge-size-11', 'any-size'],
+  ['trusting', 'should-edge-invalid', 'no-exit'],
+])('the bug %s fails %s', async (bug, scenario, requirement) => {
+  const { code, failed } = await conform(SYSTEM, ...withBug(bug), '--only', scenario);
+  expect(code).toBe(1);
+  expect(failed).toContain(requirement);
+});
+
+describe.each(['wrong-code', 'ignores'])('a node with the habit %s', (bug) => {
+  test('only gets a warning', async () => {
+    const result = await conform(SYSTEM, ...withBug(bug), '--only', 'should-edge-invalid');
+    expect(result).toEqual({ code: 0, failed: ['malformed-request'] });
+  });
+
+  test('fails if the specification requires the error', async () => {
+    const strict = join(folder, 'strict.yaml');
+    writeFileSync(strict, `${readFileSync(SYSTEM, 'utf8')}specification: ./SPEC.md\n`);
+    writeFileSync(
+      join(folder, 'SPEC.md'),
+      '<span id="ten" class="must" data-edges="unknown-type">Others get error 10.</span>',
+    );
+    expect(await conform(strict, ...withBug(bug), '--only', 'ten')).toEqual({ code: 1, failed: ['ten'] });
+  });
+});
+
+test('a short scenario need not exercise every check, but the suite must', async () => {
+  const own = join(folder, 'short');
+  cpSync(join(PACKAGE_ROOT, 'test/product/edges/testdata'), own, { recursive: true });
+  mkdirSync(join(own, 'scenarios'));
+  const scenario = join(own, 'scenarios', 'one.yaml');
+  writeFileSync(scenario, 'system: ../system.yaml\nsteps: [{note: {element: 1}}]\n');
+  const idle =
+    "export const always = { 'nothing is deleted': ({ type }) => { if (type === 'delete') throw new Error(); } };";
+  writeFileSync(join(own, 'once.mjs'), idle);
+  expect((await runCli(['run', scenario, '--sim', '--out', join(own, 'runs')])).code).toBe(0);
+  expect((await conform(join(own, 'system.yaml'), '--seeds', '1')).code).toBe(3);
+});
+
+describe('the example ledger', () => {
+  const ledger = join(folder, 'ledger.yaml');
+  const example = join(PACKAGE_ROOT, 'examples', 'ledger');
+  writeFileSync(
+    ledger,
+    readFileSync(join(example, 'system.yaml'), 'utf8').replace('ledger.mjs', join(example, 'ledger.mjs')),
+  );
+
+  test('passes', async () => expect((await conform(ledger)).code).toBe(0));
+
+  test.each([
+    'session-ignored',
+    'applied-on-arrival',
+    'sheet-in-two-parts',
+    'lock-granted-twice',
+    'small-payments-unlocked',
+    'credit-stays-local',
+  ])('fails with %s', async (bug) => {
+    expect((await conform(ledger, '--fail-fast', '--config', `bug=${bug}`)).code).toBe(1);
+  });
+});
