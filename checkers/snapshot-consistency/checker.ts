@@ -96,8 +96,8 @@ function checkSnapshots(history: History, spec: SnapshotSpec, transit: TransitSp
       .filter(omits)
       .map(({ name }) => name)
       .join(', ');
-  // A node has nothing to report unless a snapshot was asked for, or its markers were seen.
-  const hasBegun = analysis.begin >= 0 || snapshots.length > 0;
+  // A node has nothing to report in a run that shows no sign of a snapshot.
+  const hasBegun = analysis.begin >= 0 || snapshots.length > 0 || nodes.some(({ isSilent }) => !isSilent);
   for (const [rules, event, names] of [
     [RULES_NEEDING_RECORDS, spec.record, namesOf(({ isSilent }) => isSilent && hasBegun)],
     [RULES_NEEDING_CHANNELS, spec.channel, namesOf(({ omitsChannels }) => omitsChannels)],

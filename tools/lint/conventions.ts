@@ -210,7 +210,6 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
     'src/scenario',
     'bench/comparing/kinds.ts',
     'bench/searching/program.ts',
-    'tools/build/shipped-marks.ts',
     'tools/build/shipped-scenarios.ts',
   ],
   mysql2: ['src/features/clusters/stores'],
