@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { System } from '../../banks/system/system.js';
 import { openConformanceScenarios } from '../../conform/select-scenarios.js';
 import { openSystemFile } from '../../run/open-system.js';
 import { authorOf } from '../../run/scenario-author.js';
@@ -10,21 +11,27 @@ const folder = mkdtempSync(join(tmpdir(), 'touchstone-derive-edges-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 let count = 0;
-function openSystem(keys, marks) {
+function openSystem(keys: object, marks?: string) {
   const file = join(folder, `system-${++count}.yaml`);
   if (marks !== undefined) writeFileSync(`${file}.md`, marks);
   writeFileSync(file, JSON.stringify({ name: 'own', ...keys, ...(marks && { specification: `${file}.md` }) }));
   return openSystemFile(file);
 }
 
-const namesOf = (system) => deriveEdgeScenarios(system).map(({ name }) => name.replace('reference-edge-', ''));
+const namesOf = (system: System) => deriveEdgeScenarios(system).map(({ name }) => name.replace('reference-edge-', ''));
 
-function listRawRequests(system, name) {
-  const { steps } = deriveEdgeScenarios(system).find((one) => one.name === name).document;
-  return steps.flatMap(({ together = [] }) => together).filter(({ at }) => at === 'n1');
+function listRawRequests(
+  system: System,
+  name: string,
+): { raw: { owner?: number; ttl?: unknown; money: { cents?: unknown } } }[] {
+  const { steps } = deriveEdgeScenarios(system).find((one) => one.name === name)!.document;
+  return [steps]
+    .flat()
+    .flatMap((step) => Object(step).together ?? [])
+    .filter(({ at }) => at === 'n1');
 }
 
-const ledger = (pay) => ({
+const ledger = (pay: object) => ({
   accounts: { ann: 5, bob: 5 },
   operations: { pay: { means: 'transfer', ...pay }, sheet: { means: 'balances' } },
 });
@@ -39,7 +46,8 @@ test('retries are tested only if the file names the transaction ID, or its speci
 });
 
 test('clusters below three nodes are tried only if the file lists them', () => {
-  const sizesOf = (keys) => namesOf(openSystem({ ...LEASES, ...keys })).filter((name) => name.startsWith('size'));
+  const sizesOf = (keys: object) =>
+    namesOf(openSystem({ ...LEASES, ...keys })).filter((name) => name.startsWith('size'));
   expect(sizesOf({})).toEqual(['size-4', 'size-11']);
   expect(sizesOf({ nodeCounts: [7, 1, 3] })).toEqual(['size-1', 'size-7']);
   expect(sizesOf({ nodeCounts: [2] })).toEqual([]);
@@ -52,7 +60,8 @@ test('a flaw is in the words of the user, also at a path', () => {
 });
 
 test('a value outside the range of a generator is invalid only if a mark says so', () => {
-  const ttls = (system, name) => listRawRequests(system, name).flatMap(({ raw }) => (raw.owner ? [raw.ttl] : []));
+  const ttls = (system: System, name: string) =>
+    listRawRequests(system, name).flatMap(({ raw }) => (raw.owner ? [raw.ttl] : []));
   expect(ttls(openSystem(LEASES), 'should-edge-invalid')).toEqual([undefined, '1', 1.5]);
   const marked = openSystem(
     LEASES,

@@ -3,6 +3,7 @@
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { RequirementResult } from '../../../src/report/requirements.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 
@@ -12,18 +13,18 @@ cpSync(join(PACKAGE_ROOT, 'test/product/edges/testdata'), folder, { recursive: t
 const SYSTEM = join(folder, 'system.yaml');
 
 /** Returns the exit code, and the requirements that did not pass. `--first` leaves out the generated search. */
-async function conform(system, ...flags) {
+async function conform(system: string, ...flags: string[]) {
   const args = ['conform', system, '--sim', '--jobs', '1', '--no-shrink', '--json', '--out', join(folder, 'runs')];
   const { code, out, err } = await runCli([...args, ...flags]);
-  const { requirements } =
-    out === '' ? { requirements: [{ name: err, status: 'broken' }] } : JSON.parse(out).conformance;
+  if (out === '') throw new Error(err);
+  const requirements: RequirementResult[] = JSON.parse(out).conformance.requirements;
   return {
     code,
     failed: requirements.filter(({ status }) => ['broken', 'suspected'].includes(status)).map(({ name }) => name),
   };
 }
 
-const withBug = (bug) => ['--node', `node ${join(folder, 'notes.mjs')} ${bug}`];
+const withBug = (bug: string) => ['--node', `node ${join(folder, 'notes.mjs')} ${bug}`];
 
 test('a correct node passes every edge case', async () => {
   expect(await conform(SYSTEM, '--first', '99')).toEqual({ code: 0, failed: [] });
