@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import collections
+import importlib.util
 import json
 import signal
+import sys
 from typing import Any, NoReturn
 
 from . import channel, tracebacks
@@ -79,7 +81,15 @@ def report_exit(code: int, text: str = '') -> NoReturn:
 def refuse(action: str, advice: str = '', *, may_want_stdin: bool = False) -> NoReturn:
     """Reports that the program cannot be simulated. This raises no exception, because the program could catch it."""
     line = b'unsupported' + (b' stdin' if may_want_stdin else b'') + (b' nats' if uses_nats else b'')
+    if uses_nats and not _has_real_client():
+        line += b' no-client'
     _end_incarnation(line, f'it {action}{tracebacks.locate_caller()}' + (advice and f'; {advice}'))
+
+
+def _has_real_client() -> bool:
+    """Looks past the stand-in, which can no longer be imported afterwards."""
+    sys.modules.pop('nats', None)
+    return importlib.util.find_spec('nats') is not None
 
 
 def report_link_error(text: str) -> NoReturn:

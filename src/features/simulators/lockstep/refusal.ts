@@ -11,6 +11,9 @@ export interface UserProgram {
   transport: Transport;
 }
 
+const NO_CLIENT_HINT =
+  'The native simulator and a broker need its NATS client, which is not installed. Install it, as with "pip install nats-py".';
+
 const INTERPRETER = /^(python[\d.]*|node)$/;
 
 /** Explains that the user's program cannot be simulated. `why` is a sentence, and `details` are further lines. */
@@ -42,6 +45,8 @@ function formatRefusal({ command }: UserProgram, why: string): string {
 export function refuseUnsupported(link: UserProgram, text: string, wanted: readonly string[]): NotSimulableError {
   if (wanted.includes('nats') && link.transport === 'stdio') return refuseProgram(link, text, `${NATS_HINT}.`);
   if (wanted.includes('stdin') && link.transport !== 'stdio') return refuseProgram(link, text, `${STDIO_HINT}.`);
+  // Without its client, the program would die in the native simulator, and be blamed for that.
+  if (wanted.includes('no-client')) return refuseProgram(link, text, NO_CLIENT_HINT);
   return refuseInLanguageLink(link, text);
 }
 

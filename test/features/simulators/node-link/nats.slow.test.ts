@@ -4,7 +4,7 @@ import { withNodeCommand } from '../../../../src/scenario/overrides.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { printedLines, storedEvents, useNodePrograms } from '../../../support/examples/node-programs.js';
 
-const { simulate } = useNodePrograms();
+const { simulate, printed } = useNodePrograms();
 
 describe.each(['nats', '@nats-io/transport-node'])('%s', (name) => {
   const connect = `
@@ -42,6 +42,27 @@ test('a publication leaves when its handler has returned, as with the real clien
     setTimeout(() => report('sent-event'), 10);
     setTimeout(() => process.exit(report('lost-event')), 20);`);
   expect(new Set(JSON.stringify(storedEvents(result)).match(/\w+-event/g))).toEqual(new Set(['sent-event']));
+});
+
+test('a node may import a package for JetStream that it does not use', () => {
+  const program = {
+    'node.cjs': "console.log(typeof require('@nats-io/jetstream').nuid.next); require('../kit.cjs').serve();",
+    'node_modules/@nats-io/jetstream/index.js': "exports.nuid = require('@nats-io/nats-core/internal').nuid;",
+  };
+  expect(printed(program)).toEqual(['function']);
+});
+
+test('a delivery that finds no subscription is lost, as on a broker', () => {
+  const lines = printed(`
+    const connection = await (await import('nats')).connect(LOGIN);
+    for await (const message of connection.subscribe(IN, { max: 1 })) reply(connection, message.json());
+    const sendToSelf = (type) => connection.publish(OUT + '.n1', JSON.stringify({ body: { type, msg_id: 1 } }));
+    sendToSelf('lost');
+    await new Promise((done) => setTimeout(done, 1000));
+    sendToSelf('received');
+    for await (const message of connection.subscribe(IN, { max: 1 })) log(message.json().body.type);
+    await serve();`);
+  expect(lines).toEqual(['received']);
 });
 
 test('an example passes with crashes, and a reused process repeats the history byte for byte', () => {

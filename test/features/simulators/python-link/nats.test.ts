@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { LinkLimitError } from '../../../../src/hosts/sim/not-simulable-error.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { testWithLanguages } from '../../../support/examples/languages.js';
 import { usePythonPrograms } from '../../../support/examples/python-programs.js';
@@ -86,4 +87,10 @@ test('has the exception classes of nats-py', async () => {
     readFileSync(join(PACKAGE_ROOT, 'test/features/simulators/python-link/testdata', name), 'utf8'),
   );
   expect(printed(`${script}\nserve()`).sort()).toEqual(recorded!.trim().split('\n').sort());
+});
+
+test('does not send a node to the native simulator if nats-py is not installed', async () => {
+  const refusal = () => printed('sys.path.clear()\nfrom nats.aio.client import DEFAULT_PING_INTERVAL');
+  expect(refusal).toThrow(/uses nats.aio.client.DEFAULT_PING_INTERVAL of nats-py[^]*pip install nats-py/);
+  expect(refusal).not.toThrow(LinkLimitError);
 });
