@@ -5,7 +5,7 @@
  */
 import { completeLater } from './event-loop.js';
 import { incarnation, perIncarnation, refuse, sendFrame } from './incarnation.js';
-import { type Delivery, respondTo, SimulatedMessage } from './nats-message.js';
+import { createNatsMessage, type Delivery, respondTo } from './nats-message.js';
 import {
   brokerAddress,
   isPlainName,
@@ -156,7 +156,7 @@ function createConnection(client: Untyped, errors: NatsErrors) {
       createMessage(sid: number, delivery: Delivery) {
         stats.inMsgs++;
         stats.inBytes += delivery.data.length;
-        return new SimulatedMessage(client, sid, delivery);
+        return createNatsMessage(client, sid, delivery);
       },
       runCallback: (call) =>
         runCallback(client, call, () => subscriptions.forEach((each) => void subscribers.delete(each))),

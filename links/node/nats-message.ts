@@ -8,57 +8,47 @@ export interface Delivery {
   reply: string;
 }
 
-/** A received message. As in the real clients, its fields are getters, which cannot be assigned or spread. */
-export class SimulatedMessage {
-  private readonly _client: Untyped;
-  private readonly _sid: number;
-  private readonly _delivery: Delivery;
-  private _headers: Untyped = undefined;
-
-  constructor(client: Untyped, sid: number, delivery: Delivery) {
-    this._client = client;
-    this._sid = sid;
-    this._delivery = delivery;
-  }
-
+/** As in the real clients, a message's fields are getters, which cannot be assigned or spread. */
+const MEMBERS = {
+  _state: undefined as unknown as { client: Untyped; sid: number; delivery: Delivery; headers: Untyped },
   get subject(): string {
     return incarnation.env.TOUCHSTONE_IN;
-  }
-
+  },
   get sid(): number {
-    return this._sid;
-  }
-
+    return this._state.sid;
+  },
   get reply(): string {
-    return this._delivery.reply;
-  }
-
+    return this._state.delivery.reply;
+  },
   get headers(): Untyped {
-    if (this._headers === undefined) {
-      this._headers = this._client.headers();
-      this._headers.append('Ts-Delivery', String(this._delivery.number));
+    const state = this._state;
+    if (state.headers === undefined) {
+      state.headers = state.client.headers();
+      state.headers.append('Ts-Delivery', String(state.delivery.number));
     }
-    return this._headers;
-  }
-
+    return state.headers;
+  },
   /** The real clients promise only a Uint8Array, but usually pass part of the socket's Buffer, and programs rely on it. */
   get data(): Buffer {
-    return this._delivery.data;
-  }
-
+    return this._state.delivery.data;
+  },
   string(): string {
     return this.data.toString();
-  }
-
+  },
   json(reviver?: Untyped): unknown {
     return JSON.parse(this.string(), reviver);
-  }
-
+  },
   respond(): boolean {
     return respondTo(this);
-  }
+  },
+};
+Object.setPrototypeOf(MEMBERS, createRefusingPrototype('a NATS message'));
+
+export function createNatsMessage(client: Untyped, sid: number, delivery: Delivery): object {
+  const message: typeof MEMBERS = Object.create(MEMBERS);
+  message._state = { client, sid, delivery, headers: undefined };
+  return message;
 }
-Object.setPrototypeOf(SimulatedMessage.prototype, createRefusingPrototype('a NATS message'));
 
 export function respondTo({ reply }: { reply?: string }): false {
   return reply ? refuse('publishes to a NATS reply subject') : false;
