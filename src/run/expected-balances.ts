@@ -2,7 +2,10 @@ import { finalReadsOf, hasEndedUnsettled } from '../../checkers/analysis/final-r
 import { lastErrorsOf } from '../../checkers/analysis/last-errors.js';
 import { clientOperationsOf, ENDED_OK } from '../../checkers/analysis/operations.js';
 import type { History } from '../history/history.js';
+import { isFieldMap } from '../history/rename.js';
+import { traitsOf } from '../history/traits.js';
 import type { ExpectedFinalState } from '../scenario/scenario.js';
+import { getOrCreate } from '../support/collections.js';
 import { joinWithAnd, joinWithOr, truncateText } from '../support/format-text.js';
 import type { UnmetExpectation } from './result.js';
 import { formatValueRule, matchesValueRule } from './value-rule.js';
@@ -127,12 +130,22 @@ function finalBalances(history: History): FinalRead[] {
     }
     found.set(node, { node, row: operations.end[i]!, balances });
   }
-  // An open system has no dumps. Its nodes return all balances in the last round of final reads.
+  // An open system has no dumps. In the last round of final reads, its nodes return all balances or one at a time.
+  const dumped = new Set(found.keys());
   for (const i of finalReadsOf(history).operations) {
-    const { balances } = operations.ending[i] === ENDED_OK ? operations.result(i) : {};
-    const node = String(operations.args(i).at);
-    if (typeof balances === 'object' && balances !== null && !found.has(node))
-      found.set(node, { node, row: operations.end[i]!, balances: new Map(Object.entries(balances)) });
+    const { at, account = at } = operations.args(i);
+    const node = String(at);
+    const { balances, balance } = operations.ending[i] === ENDED_OK ? operations.result(i) : {};
+    const isOneAccount = balance !== undefined && !traitsOf(history.header.spec).hasStandardFinalRead;
+    const read = isFieldMap(balances)
+      ? Object.entries(balances)
+      : isOneAccount
+        ? [[String(account), balance] as const]
+        : [];
+    if (read.length === 0 || dumped.has(node)) continue;
+    const known = getOrCreate(found, node, () => ({ node, row: -1, balances: new Map() }));
+    known.row = operations.end[i]!;
+    for (const [name, value] of read) known.balances.set(name, value);
   }
   return [...found.values()];
 }
