@@ -143,8 +143,7 @@ export function useOddIds(basis: EdgeBasis): Edge[] {
 export function addUnknownFields(basis: EdgeBasis): Edge[] {
   const requirements = findMarked(basis, 'unknown-fields');
   const requirement = requirements.at(-1)?.name;
-  const rejections = [ERROR_CODES.notSupported.code, ERROR_CODES.malformedRequest.code];
-  const expect = { anyOf: ['ok', 'refused', { code: { noneOf: rejections } }] };
+  const expect = { anyOf: ['ok', 'refused', { code: { noneOf: [ERROR_CODES.malformedRequest.code] } }] };
   const keys = { extra: UNKNOWN_FIELD, expect, requirement };
   const script = createScript(basis);
   for (const [round, at] of [...basis.contacts, ...basis.contacts].entries())

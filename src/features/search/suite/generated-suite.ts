@@ -82,7 +82,9 @@ function isSearchDue(tested: TestedSuite, test: ConformanceTest): boolean {
   const optionsAgainstSearch = [request.first, request.for, request.only?.[0], test.hooks.distribute];
   const isWanted = optionsAgainstSearch.every((option) => option === undefined);
   const worstRunCode = exitCodeOfRuns(tested);
-  const hasNoFailure = worstRunCode === EXIT.asExpected || worstRunCode === EXIT.undecided;
+  // A node that passes nothing, such as a skeleton, would only leave a hundred more runs undecided.
+  const hasPass = results.runs.some(({ report }) => report.asExpected);
+  const hasNoFailure = worstRunCode === EXIT.asExpected || (worstRunCode === EXIT.undecided && hasPass);
   return canSearch(tested, test) && isWanted && !results.interrupted && hasNoFailure;
 }
 
