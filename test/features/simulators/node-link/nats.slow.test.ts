@@ -11,6 +11,14 @@ describe.each(['nats', '@nats-io/transport-node'])('%s', (name) => {
     import { connect, headers } from '${name}';
     const connection = await connect(LOGIN);`;
 
+  test('ends an iterator whose first message does not arrive in time', () => {
+    const lines = printed(`${connect}
+      for await (const message of connection.subscribe(IN, { max: 1 })) reply(connection, message.json());
+      await Array.fromAsync(connection.subscribe(IN, { timeout: 5 })).catch((error) => log(error.code ?? error.name));
+      await serve();`);
+    expect(lines).toEqual([name === 'nats' ? 'TIMEOUT' : 'TimeoutError']);
+  });
+
   test('delivers to an iterator, and publishes bytes with headers', () => {
     const result = simulate(`${connect}
       await new Promise((done) => setTimeout(done, 5));
