@@ -4,7 +4,7 @@
  * to a copy of the scenario, and that copy is validated again. A later error is thus one that the author would get after following
  * the advice.
  */
-import { adviseOnErrors } from './advice/advise.js';
+import { adviseOnErrors, MAX_ADVISED_ERRORS } from './advice/advise.js';
 import type { EditableDocument } from './document.js';
 import type { CompleteRegistries } from './registries.js';
 import { omitReferenceErrors } from './resolve/references.js';
@@ -33,7 +33,8 @@ export function reportSchemaErrors(
     if (errors.length === 0) return;
     const advice = adviseOnErrors(errors, document.value, validator.inlineSchema(), registries);
     const repairable = advice.filter(({ repair }) => repair !== undefined);
-    if (repairable.length === 0 || round === MAX_ROUNDS) {
+    // Each repair copies the list or map around it, and each round validates the whole file.
+    if (repairable.length === 0 || round === MAX_ROUNDS || errors.length > MAX_ADVISED_ERRORS) {
       for (const { error } of advice) document.report(error);
       return;
     }

@@ -8,7 +8,7 @@ import { adviseOnSection } from './sections.js';
 import { listScenarioTopics } from './topics.js';
 
 /** Searching for more errors than anyone reads would make a large generated file slow to reject. */
-const MAX_ADVISED_ERRORS = 200;
+export const MAX_ADVISED_ERRORS = 200;
 
 /** Adds to a scenario's schema errors the lines that show how to correct them. The scenario must name a known system. */
 export function adviseOnErrors(

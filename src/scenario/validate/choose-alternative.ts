@@ -46,8 +46,7 @@ function chooseWithoutTag(
   { title, examples }: GrammarSchema,
 ): AlternativeChoice {
   const tags = candidates.map((i) => tagOf(branches[i]!)!);
-  const valid = [...new Set(candidates.flatMap((i) => keysOf(branches[i]!)))];
-  const unexpected = keys.find((key) => !valid.includes(key));
+  const unexpected = keys.find((key) => !candidates.some((i) => Object.hasOwn(Object(branches[i]!.properties), key)));
   if (unexpected !== undefined) {
     const message = `unknown key ${quoteYamlValue(unexpected)}`;
     // The keys alone show neither their values nor the alternatives that are not maps.
@@ -57,8 +56,13 @@ function chooseWithoutTag(
         path: [unexpected],
         key: true,
         message,
-        expected: describeChoices(tags, unexpected) + forms,
-        suggest: () => suggestionField(unexpected, valid),
+        suggest: () => ({
+          expected: describeChoices(tags, unexpected) + forms,
+          ...suggestionField(
+            unexpected,
+            candidates.flatMap((i) => keysOf(branches[i]!)),
+          ),
+        }),
       },
     };
   }
@@ -82,7 +86,7 @@ function typeOf(value: unknown): string {
 
 function typesOf({ type, enum: words, const: word }: GrammarSchema): string[] {
   if (words !== undefined || word !== undefined) return ((words as unknown[]) ?? [word]).map(typeOf);
-  return [type].flat().map((t) => (t === 'integer' ? 'number' : String(t)));
+  return (Array.isArray(type) ? type : [type]).map((t) => (t === 'integer' ? 'number' : String(t)));
 }
 
 function tagOf(schema: GrammarSchema): string | undefined {

@@ -72,18 +72,14 @@ export function describeViolation(violation: SchemaViolation, fractionAt: Fracti
 }
 
 function unknownKey(key: string, schema: GrammarSchema, path: FieldPath): FieldError {
-  const properties = (schema.properties ?? {}) as Record<string, GrammarSchema>;
-  const valid = Object.keys(properties);
-  const patterns = Object.values((schema.patternProperties ?? {}) as Record<string, GrammarSchema>);
-  const choices = valid.length === 0 ? [] : [describeChoices(valid, key)];
-  const expected = [...choices, ...patterns.map(({ title }) => String(title))].join(', or ');
-  return {
-    path: [...path, key],
-    key: true,
-    message: `unknown key ${quoteYamlValue(key)}`,
-    expected: expected || 'no keys here',
-    suggest: () => suggestionField(key, valid),
-  };
+  function suggest() {
+    const valid = Object.keys(schema.properties ?? {});
+    const patterns = Object.values((schema.patternProperties ?? {}) as Record<string, GrammarSchema>);
+    const choices = valid.length === 0 ? [] : [describeChoices(valid, key)];
+    const expected = [...choices, ...patterns.map(({ title }) => String(title))].join(', or ');
+    return { expected: expected || 'no keys here', ...suggestionField(key, valid) };
+  }
+  return { path: [...path, key], key: true, message: `unknown key ${quoteYamlValue(key)}`, suggest };
 }
 
 /** Leaves out a key if an unknown key looks like its misspelling, since that is reported instead. */

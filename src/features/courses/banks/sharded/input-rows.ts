@@ -111,11 +111,7 @@ interface InputLine {
 function* logicalLines(text: string): Generator<InputLine> {
   let open: InputLine | undefined;
   let nextLine = 1;
-  const joined = text.replace(QUOTED_CELL, (cell) => {
-    const cellLines = cell.slice(1, -1).split(/\r\n|\n|\r/);
-    return cellLines.length === 1 || mightBeCommand(cellLines[0]!) ? cell : `"${cellLines.join(NOTE_BREAK)}"`;
-  });
-  for (const [, raw] of joined.matchAll(/([^\r\n]*)(?:\r\n|\n|\r|$)/g)) {
+  for (const [, raw] of joinNoteLines(text).matchAll(/([^\r\n]*)(?:\r\n|\n|\r|$)/g)) {
     const line = nextLine;
     nextLine += raw.split(NOTE_BREAK).length;
     const current = open === undefined ? { raw, line } : { raw: `${open.raw} ${raw}`, line: open.line };
@@ -125,6 +121,20 @@ function* logicalLines(text: string): Generator<InputLine> {
     if (!isOpen) yield current;
   }
   if (open !== undefined) yield open;
+}
+
+/** `replace` would hold all cells at once, and an input that is far too long has millions. */
+function joinNoteLines(text: string): string {
+  let joined = '';
+  let end = 0;
+  for (const { 0: cell, index } of text.matchAll(QUOTED_CELL)) {
+    if (!/[\r\n]/.test(cell)) continue;
+    const cellLines = cell.slice(1, -1).split(/\r\n|\n|\r/);
+    if (mightBeCommand(cellLines[0]!)) continue;
+    joined += `${text.slice(end, index)}"${cellLines.join(NOTE_BREAK)}"`;
+    end = index + cell.length;
+  }
+  return joined + text.slice(end);
 }
 
 function parseCells(raw: string, file: string, line: number): InputCell[] {
