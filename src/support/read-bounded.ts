@@ -5,22 +5,26 @@ const sleeper = new Int32Array(new SharedArrayBuffer(4));
 
 /**
  * Reads a file or stream to its end, in chunks. Returns undefined as soon as it proves longer than `maxBytes`, which for
- * a regular file is before anything is read. `onFirstChunk` can throw to reject a long input early.
+ * a regular file is before anything is read.
  */
-export function readBounded(
-  fd: number,
-  maxBytes: number,
-  onFirstChunk?: (chunk: Buffer) => void,
-): Buffer[] | undefined {
+export function readBounded(fd: number, maxBytes: number): Buffer[] | undefined {
   if (fstatSync(fd).size > maxBytes) return undefined;
   const chunks: Buffer[] = [];
-  for (let total = 0; ;) {
-    const chunk = readChunk(fd);
+  let total = 0;
+  for (const chunk of readInChunks(fd)) {
     total += chunk.length;
     if (total > maxBytes) return undefined;
     chunks.push(chunk);
-    if (chunk.length < CHUNK_BYTES) return chunks;
-    if (chunks.length === 1) onFirstChunk?.(chunk);
+  }
+  return chunks;
+}
+
+/** Yields at least one chunk. */
+export function* readInChunks(fd: number): Generator<Buffer> {
+  for (let isFull = true; isFull;) {
+    const chunk = readChunk(fd);
+    isFull = chunk.length === CHUNK_BYTES;
+    yield chunk;
   }
 }
 

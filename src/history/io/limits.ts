@@ -14,6 +14,6 @@ export const HISTORY_LIMITS = {
   processes: 1_000_000,
   /** The number of distinct event kinds, and separately of message types. */
   names: 50_000,
-  /** The size of a gzipped history after decompression. */
-  unpackedBytes: 2 ** 32 - 1,
+  /** The size of a history in UTF-16, or with lines that end in CR. It is converted in memory. */
+  convertedBytes: 2 ** 29,
 } as const;

@@ -1,12 +1,14 @@
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { closeSync, openSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
-import { isUtf16 } from '../../support/plain-text.js';
+import { isUtf16, SAVE_AS_TEXT_HINT } from '../../support/plain-text.js';
+import { formatByteLimit } from '../../support/read-bounded.js';
 import type { History } from '../history.js';
 import { createTextStore } from './builder/text-store.js';
+import { type ByteSource, createFileSource, createMemorySource, readAllBytes, readFirstBytes } from './byte-source.js';
 import { decodeLog, hasOnlyCarriageReturns } from './decode-log.js';
 import { HistoryError } from './errors.js';
-import { gunzipHistory, gzipTooLargeError, isGzip } from './gzip.js';
+import { decompressSource, isGzip } from './gzip.js';
 import { HISTORY_LIMITS } from './limits.js';
 import { createNormalizer } from './parser/normalize.js';
 import { createHistoryParser } from './parser/parser.js';
@@ -25,7 +27,11 @@ const SPILL_ABOVE_BYTES = 400 * 2 ** 20;
  * HistoryError.
  */
 export function parseHistory(bytes: Uint8Array, name: string): History {
-  const plain = normalizeBytes(isGzip(bytes) ? gunzipHistory(bytes, name) : bytes, name);
+  return isGzip(bytes) ? readHistorySource(createMemorySource(bytes, name)) : parseWhole(bytes, name);
+}
+
+function parseWhole(bytes: Uint8Array, name: string): History {
+  const plain = normalizeBytes(bytes, name);
   // The scanner needs a newline after the last line.
   const terminated = plain[plain.length - 1] === 10 ? plain : Buffer.concat([plain, Buffer.from('\n')]);
   const buffer = Buffer.from(terminated.buffer, terminated.byteOffset, terminated.length);
@@ -47,9 +53,16 @@ function isStreamable(head: Uint8Array): boolean {
   return !isUtf16(head) && !hasOnlyCarriageReturns(head);
 }
 
-/** Reads a plain or gzipped history file. A plain file is streamed in chunks. Throws HistoryError. */
+/** Reads a plain or gzipped history file, in chunks. Throws HistoryError. */
 export function readHistoryFile(path: string, spillAboveBytes = SPILL_ABOVE_BYTES): History {
-  const reading = readChunks(path, { spillAboveBytes, chunkBytes: CHUNK_BYTES, maxBytes: Infinity });
+  return finishReading(parseFile(path, Infinity, { spillAboveBytes, chunkBytes: CHUNK_BYTES }));
+}
+
+export function readHistorySource(source: ByteSource): History {
+  return finishReading(parseChunks(source, { spillAboveBytes: SPILL_ABOVE_BYTES, chunkBytes: CHUNK_BYTES }));
+}
+
+function finishReading(reading: Generator<void, History>): History {
   for (;;) {
     const { done, value } = reading.next();
     if (done) return value;
@@ -61,7 +74,7 @@ export function readHistoryFile(path: string, spillAboveBytes = SPILL_ABOVE_BYTE
  * milliseconds, because the run may need it. Throws HistoryError.
  */
 export async function readHistoryPrefix(path: string, maxBytes: number): Promise<History> {
-  const reading = readChunks(path, { spillAboveBytes: SPILL_ABOVE_BYTES, chunkBytes: SMALL_CHUNK_BYTES, maxBytes });
+  const reading = parseFile(path, maxBytes, { spillAboveBytes: SPILL_ABOVE_BYTES, chunkBytes: SMALL_CHUNK_BYTES });
   for (;;) {
     const { done, value } = reading.next();
     if (done) return value;
@@ -72,44 +85,52 @@ export async function readHistoryPrefix(path: string, maxBytes: number): Promise
 interface ChunkLimits {
   spillAboveBytes: number;
   chunkBytes: number;
-  maxBytes: number;
 }
 
-/** Parses a history file, and yields after each chunk. */
-function* readChunks(path: string, { spillAboveBytes, chunkBytes, maxBytes }: ChunkLimits): Generator<void, History> {
+function* parseFile(path: string, maxBytes: number, limits: ChunkLimits): Generator<void, History> {
   const fd = open(path);
   try {
-    const size = Math.min(fstatSync(fd).size, maxBytes);
-    const head = Buffer.alloc(Math.min(size, HEAD_BYTES));
-    readSync(fd, head, 0, head.length, 0);
-    if (isGzip(head) || !isStreamable(head)) return parseHistory(readWholeFile(fd, size, path), path);
-
-    const spill = size > spillAboveBytes ? createSpillFile(tmpdir()) : undefined;
-    const parser = createHistoryParser(path, size, createTextStore(undefined, spill));
-    const normalize = createNormalizer();
-    let buffer = Buffer.allocUnsafe(Math.min(size, chunkBytes) + 1);
-    let buffered = 0;
-    for (let at = 0; ;) {
-      const bytesRead = readSync(fd, buffer, buffered, Math.min(buffer.length - buffered - 1, maxBytes - at), at);
-      at += bytesRead;
-      buffered = normalize(buffer, buffered, buffered + bytesRead);
-      buffer[buffered] = 10;
-      const used = parser.parse(buffer, 0, buffered, bytesRead === 0);
-      if (bytesRead === 0) return parser.finish();
-      buffer.copyWithin(0, used, buffered);
-      buffered -= used;
-      if (buffered + 1 >= buffer.length) {
-        const larger = Buffer.allocUnsafe(buffer.length * 2);
-        buffer.copy(larger, 0, 0, buffered);
-        buffer = larger;
-      }
-      yield;
-    }
+    return yield* parseChunks(createFileSource(fd, path, maxBytes), limits);
   } catch (error) {
     throw (error as NodeJS.ErrnoException).syscall === undefined ? error : unreadableFileError(path, error as Error);
   } finally {
     closeSync(fd);
   }
+}
+
+/** Parses a history, and yields after each chunk. */
+function* parseChunks(given: ByteSource, { spillAboveBytes, chunkBytes }: ChunkLimits): Generator<void, History> {
+  const source = decompressSource(given);
+  const { name, size } = source;
+  if (!isStreamable(readFirstBytes(source, HEAD_BYTES))) return parseWhole(readForConversion(source), name);
+
+  const spill = size > spillAboveBytes ? createSpillFile(tmpdir()) : undefined;
+  const parser = createHistoryParser(name, size, createTextStore(undefined, spill));
+  const normalize = createNormalizer();
+  const read = source.open();
+  let buffer = Buffer.allocUnsafe(Math.min(source.isEstimated ? Infinity : size, chunkBytes) + 1);
+  for (let buffered = 0; ;) {
+    const bytesRead = read(buffer.subarray(buffered, -1));
+    buffered = normalize(buffer, buffered, buffered + bytesRead);
+    buffer[buffered] = 10;
+    const used = parser.parse(buffer, 0, buffered, bytesRead === 0);
+    if (bytesRead === 0) return parser.finish();
+    buffer.copyWithin(0, used, buffered);
+    buffered -= used;
+    if (buffered + 1 >= buffer.length) {
+      const larger = Buffer.allocUnsafe(buffer.length * 2);
+      buffer.copy(larger, 0, 0, buffered);
+      buffer = larger;
+    }
+    yield;
+  }
+}
+
+function readForConversion(source: ByteSource): Buffer {
+  const bytes = readAllBytes(source, HISTORY_LIMITS.convertedBytes);
+  if (bytes !== undefined) return bytes.subarray(0, -1);
+  const problem = `a history in UTF-16, or whose lines end in CR, may have at most ${formatByteLimit(HISTORY_LIMITS.convertedBytes)}`;
+  throw new HistoryError(source.name, undefined, problem, `${SAVE_AS_TEXT_HINT}, with lines that end in LF`);
 }
 
 function open(path: string): number {
@@ -124,15 +145,4 @@ function unreadableFileError(path: string, error: Error): HistoryError {
   const code = (error as NodeJS.ErrnoException).code;
   const problem = code === 'ENOENT' ? 'no such file' : code === 'EISDIR' ? 'this is a directory' : error.message;
   return new HistoryError(path, undefined, problem, 'pass the history.jsonl of a run, or a hand-written history');
-}
-
-function readWholeFile(fd: number, size: number, path: string): Buffer {
-  if (size > HISTORY_LIMITS.unpackedBytes) throw gzipTooLargeError(path);
-  const bytes = Buffer.allocUnsafe(size);
-  for (let at = 0; at < size;) {
-    const bytesRead = readSync(fd, bytes, at, size - at, at);
-    if (bytesRead === 0) return bytes.subarray(0, at);
-    at += bytesRead;
-  }
-  return bytes;
 }

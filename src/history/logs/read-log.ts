@@ -2,13 +2,13 @@ import { extname } from 'node:path';
 import type { History } from '../history.js';
 import { addImportWarning } from '../import-notes.js';
 import { HistoryError } from '../io/errors.js';
-import { parseHistory, readHistoryFile } from '../io/read.js';
+import { parseHistory, readHistorySource } from '../io/read.js';
 import { objectLogOf } from '../object-log.js';
 import { setTransactions, transactionsOf } from '../transactions/from-history.js';
 import { assumePreloaded } from '../transactions/preloaded.js';
 import { detectNonLog } from './detect-non-log.js';
 import type { ImportOptions } from './options.js';
-import { isPipe, type LogSource, openLogSource, readLogHead } from './source.js';
+import { headOfLog, type LogSource, loadLog, withLogBytes } from './source.js';
 import { findOneLog } from './store.js';
 
 /** A log format that `check` can read. */
@@ -57,21 +57,18 @@ function warnIfStartIgnored(history: History, { initial, nilReads, workload }: I
     addImportWarning(history, '--nil-reads has no effect, because the log has no single registers or maps');
 }
 
+/** Input that is in no format is rejected by its first bytes. */
 function readPathOrPipe(path: string, format: string | undefined, options: ImportOptions): History {
-  if (!isPipe(path)) return withFormatHint(format, readLogHead(path), () => readFile(path, format, options));
-  const source = openLog(path, format);
-  return withFormatHint(format, source, () => LOG_FORMATS[format ?? detectLogFormat(source)]!.read(source, options));
-}
-
-function readFile(path: string, format: string | undefined, options: ImportOptions): History {
-  const chosen = format ?? detectLogFormat(readLogHead(path));
-  // Touchstone histories are streamed instead of being loaded whole.
-  return chosen === 'touchstone' ? readHistoryFile(path) : LOG_FORMATS[chosen]!.read(openLog(path, chosen), options);
-}
-
-/** Loads a log within the size limit of its format. Input that is in no format is rejected by its first bytes. */
-function openLog(path: string, format: string | undefined): LogSource {
-  return openLogSource(path, (head) => LOG_FORMATS[format ?? detectLogFormat(head)]!.maxBytes ?? Infinity);
+  const formatOf = (head: LogSource) => LOG_FORMATS[format ?? detectLogFormat(head)]!;
+  const maxBytesFor = (head: LogSource) => formatOf(head).maxBytes ?? Infinity;
+  return withLogBytes(path, maxBytesFor, (source) => {
+    const head = headOfLog(source);
+    const { name, maxBytes, read } = formatOf(head);
+    // Touchstone histories are streamed instead of being loaded whole.
+    return withFormatHint(format, head, () =>
+      name === 'touchstone' ? readHistorySource(source) : read(loadLog(source, maxBytes), options),
+    );
+  });
 }
 
 /**

@@ -1,9 +1,17 @@
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { closeSync, fstatSync, openSync } from 'node:fs';
 import { decodeLossily } from '../../support/plain-text.js';
-import { formatByteLimit, readBounded } from '../../support/read-bounded.js';
+import { formatByteLimit, readInChunks } from '../../support/read-bounded.js';
+import {
+  type ByteSource,
+  createFileSource,
+  createMemorySource,
+  createSpooledSource,
+  readAllBytes,
+  readFirstBytes,
+} from '../io/byte-source.js';
 import { decodeLog } from '../io/decode-log.js';
 import { HistoryError } from '../io/errors.js';
-import { gunzipHistory, isGzip } from '../io/gzip.js';
+import { decompressSource } from '../io/gzip.js';
 import { LogFormatError } from './log-format-error.js';
 
 /** A log loaded into memory. `bytes[size]` is 0, a sentinel that stops every scanning loop. */
@@ -17,25 +25,37 @@ export interface LogSource {
 
 /** Byte offsets into a log are stored as 32-bit integers. */
 const MAX_LOG_BYTES = 2 ** 32 - 2;
-/** The length of a stream is not known in advance, so this much memory is used before an endless one is rejected. */
+/** The length of a stream is not known in advance, so this much is stored before an endless one is rejected. */
 const MAX_STREAM_BYTES = 2 ** 29;
-/** The maximum size of one read system call. */
-const CHUNK_BYTES = 2 ** 26;
 
-/**
- * Loads a plain or gzipped file. The path `-` means standard input. `maxBytesFor` returns the size limit of a log that
- * starts with `head`, or throws to reject it before the rest is read. Throws HistoryError.
- */
-export function openLogSource(path: string, maxBytesFor = (_head: LogSource): number => MAX_LOG_BYTES): LogSource {
-  if (path === '-') return readStream(0, STANDARD_INPUT, maxBytesFor);
-  return withFile(path, (fd) => {
-    const stat = fstatSync(fd);
-    if (!stat.isFile()) return readStream(fd, path, maxBytesFor);
-    const maxBytes = Math.min(MAX_LOG_BYTES, maxBytesFor(readLogHead(path)));
-    if (stat.size > maxBytes) throw tooLargeError(path, maxBytes);
-    const bytes = readWholeFile(fd, stat.size);
-    return isGzip(bytes) ? createLogSource(bytes.subarray(0, -1), path, maxBytes) : terminateSource(bytes, path);
-  });
+/** Returns the size limit of a log that starts with `head`, or throws to reject it before the rest is read. */
+type LogLimit = (head: LogSource) => number;
+
+/** Loads a plain or gzipped file. The path `-` means standard input. Throws HistoryError. */
+export function openLogSource(path: string, maxBytesFor: LogLimit = () => Infinity): LogSource {
+  return withLogBytes(path, maxBytesFor, (source) => loadLog(source, maxBytesFor(headOfLog(source))));
+}
+
+/** Opens a file for the duration of `read`. A stream is stored first, within its limit. Throws HistoryError. */
+export function withLogBytes<T>(path: string, maxBytesFor: LogLimit, read: (source: ByteSource) => T): T {
+  const spool = (fd: number, name: string) => createSpooledSource(readWithinLimit(fd, name, maxBytesFor), name);
+  if (path === '-') return read(spool(0, STANDARD_INPUT));
+  return withFile(path, (fd) => read(fstatSync(fd).isFile() ? createFileSource(fd, path) : spool(fd, path)));
+}
+
+function* readWithinLimit(fd: number, name: string, maxBytesFor: LogLimit): Generator<Buffer> {
+  let maxBytes: number | undefined;
+  let size = 0;
+  for (const chunk of readInChunks(fd)) {
+    maxBytes ??= maxBytesFor(headOfLog(createMemorySource(chunk, name)));
+    size += chunk.length;
+    if (size > maxBytes) throw tooLargeError(name, maxBytes);
+    if (size > MAX_STREAM_BYTES) {
+      const problem = `the log is larger than ${formatByteLimit(MAX_STREAM_BYTES)}, the limit for standard input and pipes`;
+      throw new HistoryError(name, undefined, problem, 'save it to a file and pass the path');
+    }
+    yield chunk;
+  }
 }
 
 const STANDARD_INPUT = 'standard input';
@@ -67,29 +87,29 @@ export function isPipe(path: string): boolean {
 
 /** Returns the first few kilobytes of a file, decompressed. Throws HistoryError. */
 export function readLogHead(path: string): LogSource {
-  const head = withFile(path, (fd) => {
-    const bytes = Buffer.alloc(HEAD_BYTES);
-    return bytes.subarray(0, readSync(fd, bytes, 0, HEAD_BYTES, 0));
-  });
-  return toLogHead(head, path);
+  return withFile(path, (fd) => headOfLog(createFileSource(fd, path)));
 }
 
-function toLogHead(head: Buffer, path: string): LogSource {
+export function headOfLog(source: ByteSource): LogSource {
+  const head = readFirstBytes(decompressSource(source), HEAD_BYTES);
   // The head may end inside a character. Invalid bytes are reported when the whole file is read.
-  const bytes = decodeLog(Buffer.from(decodeLossily(isGzip(head) ? gunzipHistory(head, path) : head)), path);
-  return { name: path, bytes, size: bytes.length };
+  const bytes = decodeLog(Buffer.from(decodeLossily(head)), source.name);
+  return { name: source.name, bytes, size: bytes.length };
 }
 
 const HEAD_BYTES = 2 ** 14;
 
 /** Creates a source from plain or gzipped bytes. Throws HistoryError. */
-export function createLogSource(given: Uint8Array, name: string, maxBytes = MAX_LOG_BYTES): LogSource {
-  const error = tooLargeError(name, maxBytes);
-  const plain = isGzip(given) ? gunzipHistory(given, name, true, { bytes: maxBytes, error }) : given;
-  if (plain.length > maxBytes) throw error;
-  const bytes = Buffer.allocUnsafe(plain.length + 1);
-  bytes.set(plain);
-  return terminateSource(bytes, name);
+export function createLogSource(given: Uint8Array, name: string): LogSource {
+  return loadLog(createMemorySource(given, name));
+}
+
+/** The limit applies to the decompressed size. Throws HistoryError. */
+export function loadLog(source: ByteSource, maxBytesOfFormat = Infinity): LogSource {
+  const maxBytes = Math.min(MAX_LOG_BYTES, maxBytesOfFormat);
+  const bytes = readAllBytes(decompressSource(source, true), maxBytes);
+  if (bytes === undefined) throw tooLargeError(source.name, maxBytes);
+  return terminateSource(bytes, source.name);
 }
 
 /** Decodes the text and appends the 0 sentinel. The last byte of `given` is spare room for it. */
@@ -129,32 +149,6 @@ function countNewlines(bytes: Uint8Array, end: number): number {
   let count = 0;
   for (let p = bytes.indexOf(10); p >= 0 && p < end; p = bytes.indexOf(10, p + 1)) count++;
   return count;
-}
-
-/** Returns the contents of the file, followed by one spare byte. */
-function readWholeFile(fd: number, size: number): Buffer {
-  const bytes = Buffer.allocUnsafe(size + 1);
-  let at = 0;
-  while (at < size) {
-    const bytesRead = readSync(fd, bytes, at, Math.min(CHUNK_BYTES, size - at), at);
-    if (bytesRead === 0) break;
-    at += bytesRead;
-  }
-  return bytes.subarray(0, at + 1);
-}
-
-function readStream(fd: number, name: string, maxBytesFor: (head: LogSource) => number): LogSource {
-  const limitFor = (start: Buffer): number =>
-    Math.min(MAX_LOG_BYTES, maxBytesFor(toLogHead(start.subarray(0, HEAD_BYTES), name)));
-  const chunks = readBounded(fd, MAX_STREAM_BYTES, limitFor);
-  if (chunks === undefined) {
-    const problem = `the log is larger than ${formatByteLimit(MAX_STREAM_BYTES)}, the limit for standard input and pipes`;
-    throw new HistoryError(name, undefined, problem, 'save it to a file and pass the path');
-  }
-  const maxBytes = limitFor(chunks[0]!);
-  const bytes = Buffer.concat([...chunks.splice(0), Buffer.alloc(1)]);
-  const isPlain = !isGzip(bytes) && bytes.length <= maxBytes;
-  return isPlain ? terminateSource(bytes, name) : createLogSource(bytes.subarray(0, -1), name, maxBytes);
 }
 
 function tooLargeError(name: string, maxBytes: number): HistoryError {

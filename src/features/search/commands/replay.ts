@@ -18,9 +18,9 @@ import { runScenarioFiles } from '../../../cli/commands/run.js';
 import { type CliConsole, contextOf } from '../../../cli/console.js';
 import { addOptions, declareOption } from '../../../cli/flags/option-flags.js';
 import { addReportFlags, openReports, type ReportFlags } from '../../../cli/output/report-files.js';
-import { parseHistory } from '../../../history/io/read.js';
+import { readHistorySource } from '../../../history/io/read.js';
 import { tryDetectLogFormat } from '../../../history/logs/read-log.js';
-import { openLogSource } from '../../../history/logs/source.js';
+import { headOfLog, loadLog, withLogBytes } from '../../../history/logs/source.js';
 import { isFromOtherRelease } from '../../../history/revision.js';
 import { escapeTerminal } from '../../../report/escape.js';
 import { wrapText } from '../../../report/terminal/layout.js';
@@ -188,8 +188,7 @@ async function inspectFile(file: string, options: ReplayFlags, console: CliConso
 }
 
 function openRecordedRun(file: string, system: System | undefined): Pick<RecordedRun, 'bytes' | 'history'> {
-  const bytes = readHistoryBytes(file);
-  const history = parseHistory(bytes, file);
+  const { bytes, history } = readHistoryAndBytes(file);
   if (history.header.scenario === null)
     throw new UsageError(`${file} cannot be replayed, because its header contains no scenario.`);
   if (history.header.custom !== undefined && system === undefined)
@@ -223,13 +222,21 @@ function formatReplayDifference({ row, node, recorded, replayed }: ReplayDiffere
   return `  at event ${row}, ${escapeTerminal(node)}\n    recorded: ${before}\n    replayed: ${after}\n`;
 }
 
-/** Reads the bytes of a Touchstone history. Throws UsageError or HistoryError if the file is anything else. */
-function readHistoryBytes(file: string): Uint8Array {
-  const source = openLogSource(file);
-  const format = tryDetectLogFormat(source);
-  if (format !== undefined && format !== 'touchstone')
-    throw new UsageError(
-      `${file} is another tool's log (${format}), which cannot be replayed. Use "touchstone check" to check it.`,
-    );
-  return source.bytes.subarray(0, source.size);
+/** Reads a Touchstone history. Throws UsageError or HistoryError if the file is anything else. */
+function readHistoryAndBytes(file: string): Pick<RecordedRun, 'bytes' | 'history'> {
+  return withLogBytes(
+    file,
+    () => Infinity,
+    (source) => {
+      const format = tryDetectLogFormat(headOfLog(source));
+      if (format !== undefined && format !== 'touchstone')
+        throw new UsageError(
+          `${file} is another tool's log (${format}), which cannot be replayed. Use "touchstone check" to check it.`,
+        );
+      // The parser applies its limits before the whole file is in memory.
+      const history = readHistorySource(source);
+      const { bytes, size } = loadLog(source);
+      return { history, bytes: bytes.subarray(0, size) };
+    },
+  );
 }

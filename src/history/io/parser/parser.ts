@@ -115,6 +115,7 @@ export function createHistoryParser(name: string, size: number, texts: TextStore
       return until;
     }
     if (header instanceof LineError) acceptHeader(bytes, p);
+    rejectLongLastLine(bytes, p, to);
     if (isLast) parseTornTail(bytes, p, to);
     else if (to - p > HISTORY_LIMITS.blockBytes) {
       fail(
@@ -197,13 +198,21 @@ export function createHistoryParser(name: string, size: number, texts: TextStore
     return fail([first, last], `lines ${first} to ${last} are corrupt${detail}`, hint);
   }
 
+  /** A line whose end has not been read may already be too long. The header has its own limit. */
+  function rejectLongLastLine(bytes: Buffer, from: number, to: number): void {
+    if (to - from <= HISTORY_LIMITS.lineBytes) return;
+    const start = Math.max(from, bytes.lastIndexOf(10, to - 1) + 1);
+    const line = lineNumber + countLines(bytes, from, start);
+    if (line > 1 && to - start > HISTORY_LIMITS.lineBytes)
+      fail(line, lineTooLongError().problem, lineTooLongError().hint);
+  }
+
   /** Parses the lines of a hand-written or imported history. */
   function parseUnsealed(bytes: Buffer, from: number, to: number, isLast: boolean): number {
     if (to === from) return from;
     // The last line need not end with a newline.
     const end = isLast && to > from ? (bytes[to - 1] === 10 ? to : to + 1) : bytes.lastIndexOf(10, to - 1) + 1;
-    if (to - Math.max(end, from) > HISTORY_LIMITS.lineBytes)
-      fail(lineNumber, lineTooLongError().problem, lineTooLongError().hint);
+    if (end < to) rejectLongLastLine(bytes, from, to);
     if (end <= from) return from;
     if (!isUtf8(bytes.subarray(from, end))) {
       for (let p = from; p < end; lineNumber++) {
