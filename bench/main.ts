@@ -5,6 +5,7 @@ import { benchComparing, COMPARING_ROWS, type ComparingOptions } from './compari
 import { benchConforming } from './conforming.js';
 import { benchDistributed } from './distributed.js';
 import { benchFinding, type FindingOptions } from './finding.js';
+import { benchGrowth, type GrowthOptions } from './growth.js';
 import { benchLedgers } from './ledgers.js';
 import { benchLinearizability } from './linearizability.js';
 import { benchNodeLibrary } from './node-library.js';
@@ -34,6 +35,7 @@ import { benchWaiting, type WaitingOptions } from './waiting.js';
 /** The command-line options. Each benchmark uses only those that apply to it. */
 type Options = TransactionBenchOptions &
   ComparingOptions &
+  GrowthOptions &
   RealBugOptions &
   WaitingOptions &
   Pick<FindingOptions, 'rates' | 'ingredient'> & { beside?: string; seeds?: number };
@@ -44,6 +46,7 @@ const BENCHES: Readonly<Record<string, (options: Options) => Promise<void>>> = {
   conforming: ({ only, beside }) => benchConforming(only, beside),
   distributed: ({ seeds }) => benchDistributed(seeds),
   finding: benchFinding,
+  growth: benchGrowth,
   ledgers: ({ beside }) => benchLedgers(50_000, beside),
   linearizability: benchLinearizability,
   'node-library': ({ rounds }) => benchNodeLibrary(rounds),
@@ -79,6 +82,7 @@ For the transactions benchmark, --only selects rows by these keywords:
   hostile, or the name of one adversarial log
 For comparing, --only selects rows, which may also follow its name: ${COMPARING_ROWS.join(', ')}
 For finding, --only selects rows by their beginning, such as raft/, raft+facts/figure-8, go/, bank or paxos-bank/vote
+For growth, --only selects banks, axes (operations, clients, nodes, faults, steps, mistakes), passing or failing, or limits
 For linearizability, --only selects a part: built-in, porcupine or porcupine-hard (users' models beside Porcupine, which needs Go)
 For real-bugs, --only selects bugs by their beginning, such as pysyncobj or etcd/14370
 For searching, --only selects programs (etcd, pysyncobj, shop, h2, sqlite) and parts (scenarios, search, short), or hosting
@@ -95,6 +99,7 @@ Examples:
   npm run bench -- comparing kinds --cases deadlock renewal.fixed habits --logs runs/kinds
   npm run bench -- finding --only raft --seeds 1000
   npm run bench -- finding --only raft+facts/figure-8 --rates
+  npm run bench -- growth --only snapshot-bank operations failing --scale 5
   npm run bench -- real-bugs --only nats/4320 --release affected
   npm run bench -- searching --only etcd shop search --seeds 10 --beside ../touchstone-before
   npm run bench -- sharded --only within --beside ../touchstone-before
@@ -116,7 +121,7 @@ await new Command('npm run bench --')
   .argument('[names...]', `any of: ${Object.keys(BENCHES).join(', ')} (default: all but real-bugs)`)
   .option(
     '--only <keywords...>',
-    'comparing, finding, linearizability, outputs, real-bugs, searching, services, sharded, shrinking, simulating-go, simulating-programs, simulating-servers, stores, transactions, waiting: select rows by keyword',
+    'comparing, finding, growth, linearizability, outputs, real-bugs, searching, services, sharded, shrinking, simulating-go, simulating-programs, simulating-servers, stores, transactions, waiting: select rows by keyword',
   )
   .option(
     '--beside <folder>',
@@ -136,6 +141,7 @@ await new Command('npm run bench --')
     'node-library, rejecting, waiting: the number of measurements of each command',
     parseIntegerOption,
   )
+  .option('--scale <n>', 'growth: multiply all sizes, as far as the limits of a scenario allow', parseIntegerOption)
   .option('--rates', 'finding: run all seeds, and print the failures per CPU second by ingredient')
   .option('--ingredient <names...>', 'finding: like --rates, but run only the seeds that have one of these ingredients')
   .option('--minutes <n>', 'real-bugs: the CPU time of each search (default: 10)', parseIntegerOption)
