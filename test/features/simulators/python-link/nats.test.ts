@@ -91,6 +91,6 @@ test('has the exception classes of nats-py', async () => {
 
 test('does not send a node to the native simulator if nats-py is not installed', async () => {
   const refusal = () => printed('sys.path.clear()\nfrom nats.aio.client import DEFAULT_PING_INTERVAL');
-  expect(refusal).toThrow(/uses nats.aio.client.DEFAULT_PING_INTERVAL of nats-py[^]*pip install nats-py/);
+  expect(refusal).toThrow(/uses nats.aio.client.DEFAULT_PING_INTERVAL of nats-py.*pip install nats-py/s);
   expect(refusal).not.toThrow(LinkLimitError);
 });
