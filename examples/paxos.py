@@ -69,32 +69,30 @@ class Paxos:
             self.send(member, message_type, **body)
 
     def handle(self, src, body):
-        match body:
-            case {'type': 'PREPARE' | 'NEW-VIEW' | 'ACCEPT' | 'HEARTBEAT', 'ballot': ballot} if ballot < self.promised:
-                self.send(src, 'NACK', ballot=self.promised)
-            case {'type': 'NACK', 'ballot': ballot}:
-                self.promise(ballot)
-            case {'type': 'PREPARE', 'ballot': ballot, 'progress': progress}:
-                self.on_prepare(src, ballot, progress)
-            case {'type': 'NEW-VIEW' | 'ACCEPT', 'ballot': ballot, 'entries': entries}:
-                self.on_accept(src, ballot, entries)
-            case {'type': 'COMMIT', 'ballot': ballot, 'committed': committed}:
-                self.on_commit(ballot, map(instance_of, committed))
-            case {'type': 'CATCH-UP', 'chosen': chosen}:
-                self.accept(chosen)
-                self.choose(map(instance_of, chosen))
-            case {'type': 'HEARTBEAT', 'ballot': ballot, 'round': round}:
-                self.follow(src, ballot)
-                self.send(src, 'HEARTBEAT_OK', ballot=ballot, round=round, progress=self.progress())
-            case {'type': 'ACK', 'ballot': self.promised, 'accepted': accepted} if self.acks is not None:
-                self.on_ack(src, accepted)
-            case {'type': 'ACCEPTED', 'ballot': self.promised, 'accepted': accepted} if self.is_leader:
-                self.on_accepted(src, accepted)
-            case {'type': 'HEARTBEAT_OK', 'ballot': self.promised, 'round': round, 'progress': progress} if (
-                self.is_leader
-            ):
-                self.catch_up(src, progress)
-                self.on_heartbeat_ok(src, round)
+        kind, ballot = body['type'], body.get('ballot')
+        if kind in ('PREPARE', 'NEW-VIEW', 'ACCEPT', 'HEARTBEAT') and ballot < self.promised:
+            self.send(src, 'NACK', ballot=self.promised)
+        elif kind == 'NACK':
+            self.promise(ballot)
+        elif kind == 'PREPARE':
+            self.on_prepare(src, ballot, body['progress'])
+        elif kind in ('NEW-VIEW', 'ACCEPT'):
+            self.on_accept(src, ballot, body['entries'])
+        elif kind == 'COMMIT':
+            self.on_commit(ballot, map(instance_of, body['committed']))
+        elif kind == 'CATCH-UP':
+            self.accept(body['chosen'])
+            self.choose(map(instance_of, body['chosen']))
+        elif kind == 'HEARTBEAT':
+            self.follow(src, ballot)
+            self.send(src, 'HEARTBEAT_OK', ballot=ballot, round=body['round'], progress=self.progress())
+        elif kind == 'ACK' and ballot == self.promised and self.acks is not None:
+            self.on_ack(src, body['accepted'])
+        elif kind == 'ACCEPTED' and ballot == self.promised and self.is_leader:
+            self.on_accepted(src, body['accepted'])
+        elif kind == 'HEARTBEAT_OK' and ballot == self.promised and self.is_leader:
+            self.catch_up(src, body['progress'])
+            self.on_heartbeat_ok(src, body['round'])
 
     def record_request(self, request):
         """Logs a forwarded request. Returns False if this node has seen it, or a later one of its client."""

@@ -43,20 +43,21 @@ class Replica(link.Node):
         return self.groups[self.group_of[account]]['nodes']
 
     def hear(self, src, body):
-        match body:
-            case {'type': 'init', 'node_ids': node_ids, 'config': config}:
-                if not self.node_ids:  # init may be delivered more than once
-                    self.init(node_ids, config)
-                self.reply(src, body, type='init_ok')
-            case {'type': 'dump'}:
-                self.reply(src, body, **self.dump(body))
-            case {'type': 'outcome', 'tx': tx}:
-                outcome = {'commit': 'applied', 'abort': 'never'}.get(self.state(tx), 'unknown')
-                self.reply(src, body, type='outcome_ok', tx=tx, outcome=outcome)
-            case {'type': message_type} if message_type in paxos.MESSAGES:
-                self.paxos.handle(src, body)
-            case _:
-                self.on_message(src, body)
+        kind = body['type']
+        if kind == 'init':
+            if not self.node_ids:  # init may be delivered more than once
+                self.init(body['node_ids'], body['config'])
+            self.reply(src, body, type='init_ok')
+        elif kind == 'dump':
+            self.reply(src, body, **self.dump(body))
+        elif kind == 'outcome' and 'tx' in body:
+            tx = body['tx']
+            outcome = {'commit': 'applied', 'abort': 'never'}.get(self.state(tx), 'unknown')
+            self.reply(src, body, type='outcome_ok', tx=tx, outcome=outcome)
+        elif kind in paxos.MESSAGES:
+            self.paxos.handle(src, body)
+        else:
+            self.on_message(src, body)
         self.after_message()
 
     def dump(self, body):
@@ -103,25 +104,25 @@ class Replica(link.Node):
             version = self.accounts[account]['version']
             balance = self.accounts[account]['balance']
             legs.append({'account': account, 'previous': version, 'version': version + 1, 'balance': balance + change})
-        match transfer:
-            case {'never': 'allowed', 'from': sender}:  # insufficient funds
-                self.outcomes[tx] = 'abort', {'account': sender, **self.accounts[sender]}
-            case {'never': 'prepared'}:  # aborted before any prepare
-                self.outcomes[tx] = 'abort', None
-            case {'decision': 'abort'}:
-                self.outcomes[tx] = 'abort', None
-                self.event('release', tx=tx, account=legs[0]['account'])
-            case {'prepares': True} if 'decision' not in transfer:
-                self.outcomes[tx] = 'prepared', legs
-                for account, change in changes.items():
-                    self.event('hold', tx=tx, account=account, change=change)
-            case _:
-                other_cluster_legs = [transfer['share']] if transfer.get('share') else []
-                self.outcomes[tx] = 'commit', legs + other_cluster_legs
-                for leg in legs:
-                    account = leg['account']
-                    self.accounts[account] = {'version': leg['version'], 'balance': leg['balance']}
-                    self.event('post', tx=tx, account=account, change=changes[account], **self.accounts[account])
+        if transfer.get('never') == 'allowed':  # insufficient funds
+            sender = transfer['from']
+            self.outcomes[tx] = 'abort', {'account': sender, **self.accounts[sender]}
+        elif transfer.get('never') == 'prepared':  # aborted before any prepare
+            self.outcomes[tx] = 'abort', None
+        elif transfer.get('decision') == 'abort':
+            self.outcomes[tx] = 'abort', None
+            self.event('release', tx=tx, account=legs[0]['account'])
+        elif transfer.get('prepares') and 'decision' not in transfer:
+            self.outcomes[tx] = 'prepared', legs
+            for account, change in changes.items():
+                self.event('hold', tx=tx, account=account, change=change)
+        else:
+            other_cluster_legs = [transfer['share']] if transfer.get('share') else []
+            self.outcomes[tx] = 'commit', legs + other_cluster_legs
+            for leg in legs:
+                account = leg['account']
+                self.accounts[account] = {'version': leg['version'], 'balance': leg['balance']}
+                self.event('post', tx=tx, account=account, change=changes[account], **self.accounts[account])
         self.on_applied(transfer)
 
     # The log has one record per line. publish() syncs it first, so no message leaves before its state is on disk.

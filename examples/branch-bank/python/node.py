@@ -43,25 +43,25 @@ class Node(link.Node):
         return all(self.has_applied(by, seq) for by, seq in dependencies)
 
     def hear(self, src, body):
-        match body['type']:
-            case 'query' | 'deposit' | 'withdraw' | 'propagate_deposit' | 'propagate_withdraw' as interface:
-                ids = {field: body[field] for field in ('by', 'seq', 'request') if field in body}
-                clock = self.tick(body.get('clock', 0))
-                self.event('receive', clock=clock, interface=interface, **{'from': src}, **ids)
-                self.serve_or_hold(src, body)
-            case 'propagate_deposit_ok' | 'propagate_withdraw_ok':
-                self.unacknowledged[src].pop(body['seq'], None)
-            case 'init':
-                if not self.node_ids:  # init may be delivered more than once
-                    self.init(body['node_ids'], body['config'])
-                self.reply(src, body, type='init_ok')
-            case 'dump':
-                accounts = [] if 'after' in body else [{'version': self.writes.total(), **self.account()}]
-                self.reply(src, body, type='dump_ok', accounts=accounts, more=False)
-            case 'outcome':
-                self.reply(src, body, type='outcome_ok', tx=body['tx'], outcome=self.find_outcome(body['tx']))
-            case other:
-                self.reply(src, body, type='error', code=10, text=f'unknown message type: {other}')
+        kind = body['type']
+        if kind in ('query', 'deposit', 'withdraw', 'propagate_deposit', 'propagate_withdraw'):
+            ids = {field: body[field] for field in ('by', 'seq', 'request') if field in body}
+            clock = self.tick(body.get('clock', 0))
+            self.event('receive', clock=clock, interface=kind, **{'from': src}, **ids)
+            self.serve_or_hold(src, body)
+        elif kind in ('propagate_deposit_ok', 'propagate_withdraw_ok'):
+            self.unacknowledged[src].pop(body['seq'], None)
+        elif kind == 'init':
+            if not self.node_ids:  # init may be delivered more than once
+                self.init(body['node_ids'], body['config'])
+            self.reply(src, body, type='init_ok')
+        elif kind == 'dump':
+            accounts = [] if 'after' in body else [{'version': self.writes.total(), **self.account()}]
+            self.reply(src, body, type='dump_ok', accounts=accounts, more=False)
+        elif kind == 'outcome':
+            self.reply(src, body, type='outcome_ok', tx=body['tx'], outcome=self.find_outcome(body['tx']))
+        else:
+            self.reply(src, body, type='error', code=10, text=f'unknown message type: {kind}')
 
     def find_outcome(self, tx):
         if tx not in self.transactions:
@@ -88,15 +88,16 @@ class Node(link.Node):
         return None
 
     def serve(self, src, body):
-        match body:
-            case {'type': 'propagate_deposit' | 'propagate_withdraw' as interface, 'by': by, 'seq': seq}:
-                if not self.has_applied(by, seq):
-                    self.apply(by, seq, interface.removeprefix('propagate_'), body['tx'], body['amount'])
-                self.reply(src, body, type=f'{interface}_ok', by=by, seq=seq)
-            case {'type': 'query'}:
-                self.reply(src, body, type='query_ok', result='read', **self.account())
-            case _:
-                self.reply(src, body, **self.handle_request(body))
+        kind = body['type']
+        if kind in ('propagate_deposit', 'propagate_withdraw'):
+            by, seq = body['by'], body['seq']
+            if not self.has_applied(by, seq):
+                self.apply(by, seq, kind.removeprefix('propagate_'), body['tx'], body['amount'])
+            self.reply(src, body, type=f'{kind}_ok', by=by, seq=seq)
+        elif kind == 'query':
+            self.reply(src, body, type='query_ok', result='read', **self.account())
+        else:
+            self.reply(src, body, **self.handle_request(body))
 
     def handle_request(self, body):
         kind = body['type']

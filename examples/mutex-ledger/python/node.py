@@ -59,22 +59,22 @@ class Node(link.Node):
 
     def handle_request(self, src, body):
         """Returns the reply to a client or the harness, or None if it will be sent later."""
-        match body['type']:
-            case 'init':
-                if not self.node_ids:  # init may be delivered more than once
-                    self.init(body['node_ids'], body['config'])
-                return {'type': 'init_ok'}
-            case 'balance':
-                return {'type': 'balance_ok', 'result': 'read', 'account': self.id, **self.table[self.id]}
-            case 'dump':
-                names = sorted(name for name in self.table if name > body.get('after', ''))
-                accounts = [{'account': name, **self.table[name]} for name in names]
-                return {'type': 'dump_ok', 'accounts': accounts, 'more': False}
-            case 'outcome':
-                return {'type': 'outcome_ok', 'tx': body['tx'], 'outcome': self.outcomes.get(body['tx'], 'unknown')}
-            case 'transfer':
-                return self.on_transfer(src, body)
-        return error(10, f'unknown message type: {body["type"]}')
+        kind = body['type']
+        if kind == 'init':
+            if not self.node_ids:  # init may be delivered more than once
+                self.init(body['node_ids'], body['config'])
+            return {'type': 'init_ok'}
+        elif kind == 'balance':
+            return {'type': 'balance_ok', 'result': 'read', 'account': self.id, **self.table[self.id]}
+        elif kind == 'dump':
+            names = sorted(name for name in self.table if name > body.get('after', ''))
+            accounts = [{'account': name, **self.table[name]} for name in names]
+            return {'type': 'dump_ok', 'accounts': accounts, 'more': False}
+        elif kind == 'outcome':
+            return {'type': 'outcome_ok', 'tx': body['tx'], 'outcome': self.outcomes.get(body['tx'], 'unknown')}
+        elif kind == 'transfer':
+            return self.on_transfer(src, body)
+        return error(10, f'unknown message type: {kind}')
 
     def on_transfer(self, src, body):
         tx = body.get('tx')
@@ -100,16 +100,16 @@ class Node(link.Node):
         if body['msg_id'] <= self.last_msg_id[src]:
             return  # a duplicate
         self.last_msg_id[src] = body['msg_id']
-        match body['type']:
-            case 'REQUEST':
-                self.queue[src] = body['stamp']
-                self.reply(src, body, type='REPLY', clock=self.tick())
-            case 'REPLY':
-                self.awaited.discard((src, body['in_reply_to']))
-            case 'RELEASE':
-                self.queue.pop(src, None)
-            case 'BLOCK':
-                self.on_block({field: body[field] for field in (*HASHED_FIELDS, 'hash')})
+        kind = body['type']
+        if kind == 'REQUEST':
+            self.queue[src] = body['stamp']
+            self.reply(src, body, type='REPLY', clock=self.tick())
+        elif kind == 'REPLY':
+            self.awaited.discard((src, body['in_reply_to']))
+        elif kind == 'RELEASE':
+            self.queue.pop(src, None)
+        elif kind == 'BLOCK':
+            self.on_block({field: body[field] for field in (*HASHED_FIELDS, 'hash')})
 
     def on_block(self, received):
         # A block for a height that is taken is examined at once, and rejected.

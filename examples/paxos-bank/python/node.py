@@ -30,22 +30,24 @@ class Node(Replica):
         self.retry_open_transfers()
 
     def on_message(self, src, body):
-        match body:
-            case {'type': 'transfer' | 'balance'}:
-                self.on_request(Request(src, body, None))
-            case {'type': 'FORWARD', 'from': client, 'question': request}:
-                # A duplicate must not apply a transfer that was rejected.
-                if request['type'] == 'balance' or self.paxos.record_request([client, request['msg_id']]):
-                    self.on_request(Request(client, request, src))
-            case {'type': 'ANSWER', 'to': client, 'answers': msg_id, 'answer': response}:
-                if (client, msg_id) in self.forwarded:  # else a duplicate, or forwarded before a restart
-                    self.forwarded.remove((client, msg_id))
-                    self.send(client, in_reply_to=msg_id, **response)
-            case {'type': message_type, 'command': transfer} if message_type.startswith('2PC-'):
-                if self.paxos.is_serving:  # only the leader acts for its cluster
-                    self.on_other_cluster(message_type, transfer, body.get('share'))
-            case _:
-                self.reply(src, body, type='error', code=10, text='unknown message type')
+        kind = body['type']
+        if kind in ('transfer', 'balance'):
+            self.on_request(Request(src, body, None))
+        elif kind == 'FORWARD':
+            client, request = body['from'], body['question']
+            # A duplicate must not apply a transfer that was rejected.
+            if request['type'] == 'balance' or self.paxos.record_request([client, request['msg_id']]):
+                self.on_request(Request(client, request, src))
+        elif kind == 'ANSWER':
+            client, msg_id = body['to'], body['answers']
+            if (client, msg_id) in self.forwarded:  # else a duplicate, or forwarded before a restart
+                self.forwarded.remove((client, msg_id))
+                self.send(client, in_reply_to=msg_id, **body['answer'])
+        elif kind.startswith('2PC-'):
+            if self.paxos.is_serving:  # only the leader acts for its cluster
+                self.on_other_cluster(kind, body['command'], body.get('share'))
+        else:
+            self.reply(src, body, type='error', code=10, text='unknown message type')
 
     def after_message(self):
         pass
@@ -114,13 +116,13 @@ class Node(Replica):
 
     def reply_with_outcome(self, request):
         tx = request.body['tx']
-        match self.outcomes[tx]:
-            case 'commit', legs:
-                self.respond(request, type='transfer_ok', result='applied', tx=tx, legs=legs)
-            case 'abort', None:
-                self.fail(request, 14, 'aborted: the other cluster did not vote to commit')
-            case 'abort', refusal:
-                self.respond(request, type='transfer_ok', result='refused', tx=tx, **refusal)
+        state, details = self.outcomes[tx]
+        if state == 'commit':
+            self.respond(request, type='transfer_ok', result='applied', tx=tx, legs=details)
+        elif state == 'abort' and details is None:
+            self.fail(request, 14, 'aborted: the other cluster did not vote to commit')
+        elif state == 'abort':
+            self.respond(request, type='transfer_ok', result='refused', tx=tx, **details)
 
     def submit(self, transfer):
         """Proposes a transfer to the cluster. Returns False if another transfer has locked one of its accounts."""
@@ -174,27 +176,27 @@ class Node(Replica):
 
     def on_other_cluster(self, message_type, transfer, share):
         tx = transfer['tx']
-        match message_type, self.state(tx):
-            case '2PC-ACK', _:
-                pass  # a participant that missed the decision asks for it
-            case '2PC-PREPARE', None:
-                if not self.submit(transfer):
-                    self.paxos.submit({**transfer, 'never': 'prepared'}, [])
-            case _, None:  # unless it is already proposed, make sure that it is never prepared
-                if all(other['tx'] != tx for other in self.paxos.in_progress()):
-                    self.paxos.submit({**transfer, 'never': 'prepared'}, [])
-            case '2PC-PREPARED', 'prepared':
-                self.paxos.decide(tx, decision='commit', share=share)
-            case '2PC-COMMIT', 'prepared':
-                self.paxos.decide(tx, decision='commit')
-            case '2PC-ABORT', 'prepared':
-                self.paxos.decide(tx, decision='abort')
-            case '2PC-PREPARE', 'prepared' | 'commit':
-                self.send_to_other_cluster(transfer, '2PC-PREPARED')
-            case '2PC-PREPARE' | '2PC-PREPARED', state:
-                self.send_to_other_cluster(transfer, f'2PC-{state.upper()}')
-            case _:
-                self.send_to_other_cluster(transfer, '2PC-ACK')
+        state = self.state(tx)
+        if message_type == '2PC-ACK':
+            pass  # a participant that missed the decision asks for it
+        elif message_type == '2PC-PREPARE' and state is None:
+            if not self.submit(transfer):
+                self.paxos.submit({**transfer, 'never': 'prepared'}, [])
+        elif state is None:  # unless it is already proposed, make sure that it is never prepared
+            if all(other['tx'] != tx for other in self.paxos.in_progress()):
+                self.paxos.submit({**transfer, 'never': 'prepared'}, [])
+        elif message_type == '2PC-PREPARED' and state == 'prepared':
+            self.paxos.decide(tx, decision='commit', share=share)
+        elif message_type == '2PC-COMMIT' and state == 'prepared':
+            self.paxos.decide(tx, decision='commit')
+        elif message_type == '2PC-ABORT' and state == 'prepared':
+            self.paxos.decide(tx, decision='abort')
+        elif message_type == '2PC-PREPARE' and state in ('prepared', 'commit'):
+            self.send_to_other_cluster(transfer, '2PC-PREPARED')
+        elif message_type in ('2PC-PREPARE', '2PC-PREPARED'):
+            self.send_to_other_cluster(transfer, f'2PC-{state.upper()}')
+        else:
+            self.send_to_other_cluster(transfer, '2PC-ACK')
 
     def retry_open_transfers(self):  # messages may be lost and leaders may change
         asyncio.get_running_loop().call_later(self.timeout, self.retry_open_transfers)

@@ -26,17 +26,17 @@ class Client(link.Node):
                     self.clusters[str(account)] = group['nodes']
 
     def hear(self, src, body):
-        match body:
-            case {'type': 'init', 'msg_id': msg_id, 'config': config}:
-                self.msg_id = max(self.msg_id, msg_id)  # lower ids were used before this client restarted
-                self.init(config)
-                self.reply(src, body, type='init_ok')
-            case {'type': 'invoke'}:
-                asyncio.create_task(self.execute(src, body))
-            case {'in_reply_to': msg_id} if msg_id in self.awaited and body.get('code') != ACCOUNT_LOCKED:
-                response = self.awaited[msg_id]
-                if not response.done():
-                    response.set_result(body)
+        kind = body['type']
+        if kind == 'init':
+            self.msg_id = max(self.msg_id, body['msg_id'])  # lower ids were used before this client restarted
+            self.init(body['config'])
+            self.reply(src, body, type='init_ok')
+        elif kind == 'invoke':
+            asyncio.create_task(self.execute(src, body))
+        elif body.get('in_reply_to') in self.awaited and body.get('code') != ACCOUNT_LOCKED:
+            response = self.awaited[body['in_reply_to']]
+            if not response.done():
+                response.set_result(body)
 
     async def execute(self, src, operation):
         if operation['do'] == 'transfer':

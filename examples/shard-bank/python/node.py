@@ -23,13 +23,13 @@ class Node(Replica):
         self.retry_pending()
 
     def on_message(self, src, body):
-        match body['type']:
-            case 'balance' | 'transfer' | '2PC-PREPARE' | '2PC-COMMIT' | '2PC-ABORT':
-                self.on_request(src, body)
-            case '2PC-ASK':
-                self.on_ask(src, body)
-            case _:
-                self.fail(src, body, 10, 'unknown message type')
+        kind = body['type']
+        if kind in ('balance', 'transfer', '2PC-PREPARE', '2PC-COMMIT', '2PC-ABORT'):
+            self.on_request(src, body)
+        elif kind == '2PC-ASK':
+            self.on_ask(src, body)
+        else:
+            self.fail(src, body, 10, 'unknown message type')
 
     def fail(self, src, body, code, text):
         self.reply(src, body, type='error', code=code, text=text)
@@ -70,21 +70,21 @@ class Node(Replica):
     def response_to(self, body):
         """Returns the reply to a request about a transfer, or None if there is no result yet."""
         state, details = self.outcomes.get(body.get('tx'), (None, None))
-        match body['type'], state:
-            case 'transfer', 'commit':
-                return {'type': 'transfer_ok', 'result': 'applied', 'tx': body['tx'], 'legs': details}
-            case '2PC-PREPARE', 'prepared' | 'commit':
-                return {'type': '2PC-PREPARED', 'tx': body['tx'], 'leg': details[0]}
-            case 'transfer' | '2PC-PREPARE', 'abort' if details is None:
-                return {'type': 'error', 'code': 14, 'text': 'aborted: another transfer had locked an account'}
-            case 'transfer', 'abort':
-                return {'type': 'transfer_ok', 'result': 'refused', 'tx': body['tx'], **details}
-            case '2PC-PREPARE', 'abort':
-                return {'type': '2PC-REFUSED', 'result': 'refused', 'tx': body['tx'], **details}
-            case ('2PC-COMMIT', 'commit') | ('2PC-ABORT', 'abort'):
-                return {'type': '2PC-ACK', 'tx': body['tx']}
-            case ('2PC-COMMIT', 'abort') | ('2PC-ABORT', 'commit'):
-                return {'type': 'error', 'code': 22, 'text': f'the decision was to {state}'}
+        kind = body['type']
+        if kind == 'transfer' and state == 'commit':
+            return {'type': 'transfer_ok', 'result': 'applied', 'tx': body['tx'], 'legs': details}
+        elif kind == '2PC-PREPARE' and state in ('prepared', 'commit'):
+            return {'type': '2PC-PREPARED', 'tx': body['tx'], 'leg': details[0]}
+        elif kind in ('transfer', '2PC-PREPARE') and state == 'abort' and details is None:
+            return {'type': 'error', 'code': 14, 'text': 'aborted: another transfer had locked an account'}
+        elif kind == 'transfer' and state == 'abort':
+            return {'type': 'transfer_ok', 'result': 'refused', 'tx': body['tx'], **details}
+        elif kind == '2PC-PREPARE' and state == 'abort':
+            return {'type': '2PC-REFUSED', 'result': 'refused', 'tx': body['tx'], **details}
+        elif (kind, state) in (('2PC-COMMIT', 'commit'), ('2PC-ABORT', 'abort')):
+            return {'type': '2PC-ACK', 'tx': body['tx']}
+        elif (kind, state) in (('2PC-COMMIT', 'abort'), ('2PC-ABORT', 'commit')):
+            return {'type': 'error', 'code': 22, 'text': f'the decision was to {state}'}
 
     def reply_with_balance(self, src, body):
         account = body['account']

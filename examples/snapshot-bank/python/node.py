@@ -88,22 +88,22 @@ class Node(link.Node):
         if (src, body['msg_id']) in self.consumed_ids:
             return
         self.consumed_ids.add((src, body['msg_id']))
-        match body['type']:
-            case 'Transfer':
-                self.change('credit', body['tx'], body['amount'])
-                for snapshot in self.snapshots.values():
-                    if src in snapshot['open']:
-                        snapshot['channels'][src].append(body)
-            case 'SnapshotToken':
-                if body['snapshot'] not in self.snapshots:
-                    self.record(body['snapshot'])
-                self.close(body['snapshot'], src)
-            case 'Hello':
-                self.members.add(src)
-                self.send_to([src], type='Hello_ok', in_reply_to=body['msg_id'])
-            case 'Hello_ok':
-                self.awaiting_hello.discard(src)
-                self.reply_to_creates()
+        kind = body['type']
+        if kind == 'Transfer':
+            self.change('credit', body['tx'], body['amount'])
+            for snapshot in self.snapshots.values():
+                if src in snapshot['open']:
+                    snapshot['channels'][src].append(body)
+        elif kind == 'SnapshotToken':
+            if body['snapshot'] not in self.snapshots:
+                self.record(body['snapshot'])
+            self.close(body['snapshot'], src)
+        elif kind == 'Hello':
+            self.members.add(src)
+            self.send_to([src], type='Hello_ok', in_reply_to=body['msg_id'])
+        elif kind == 'Hello_ok':
+            self.awaiting_hello.discard(src)
+            self.reply_to_creates()
 
     # The Chandy-Lamport snapshot: record the local state first, then the transfers in flight on each incoming channel.
     def record(self, name, is_initiator=False):
@@ -131,32 +131,32 @@ class Node(link.Node):
 
     # Requests from clients and the harness. Returns None if the reply will be sent later.
     def handle_request(self, src, body):
-        match body['type']:
-            case 'init':
-                if not self.node_ids:  # init may be delivered more than once
-                    self.init(body['node_ids'], body['config'])
-                return {'type': 'init_ok'}
-            case 'balance':
-                return {'type': 'balance_ok', 'result': 'read', **self.account()}
-            case 'dump':
-                return {'type': 'dump_ok', 'accounts': [] if 'after' in body else [self.account()], 'more': False}
-            case 'outcome':
-                return {'type': 'outcome_ok', 'tx': body['tx'], 'outcome': self.find_outcome(body['tx'])}
-            case 'create':
-                return self.create(src, body)
-            case _ if self.id not in self.members:
-                return error(11, 'this node has not joined yet')
-            case 'send':
-                return self.send_transfer(body.get('tx'), body.get('to'), body.get('amount'))
-            case 'snapshot':
-                return self.start_snapshot(body.get('snapshot'))
-            case 'collect':
-                return self.collect(body.get('snapshot'))
-            case 'receive' if self.channels is not None:
-                return self.receive(body.get('from')) or error(22, 'no message is waiting')
-            case 'receiveAll' | 'keep' if self.channels is not None:
-                return self.receive_all(src, body)
-        return error(10, f'unknown message type: {body["type"]}')
+        kind = body['type']
+        if kind == 'init':
+            if not self.node_ids:  # init may be delivered more than once
+                self.init(body['node_ids'], body['config'])
+            return {'type': 'init_ok'}
+        elif kind == 'balance':
+            return {'type': 'balance_ok', 'result': 'read', **self.account()}
+        elif kind == 'dump':
+            return {'type': 'dump_ok', 'accounts': [] if 'after' in body else [self.account()], 'more': False}
+        elif kind == 'outcome':
+            return {'type': 'outcome_ok', 'tx': body['tx'], 'outcome': self.find_outcome(body['tx'])}
+        elif kind == 'create':
+            return self.create(src, body)
+        elif self.id not in self.members:
+            return error(11, 'this node has not joined yet')
+        elif kind == 'send':
+            return self.send_transfer(body.get('tx'), body.get('to'), body.get('amount'))
+        elif kind == 'snapshot':
+            return self.start_snapshot(body.get('snapshot'))
+        elif kind == 'collect':
+            return self.collect(body.get('snapshot'))
+        elif kind == 'receive' and self.channels is not None:
+            return self.receive(body.get('from')) or error(22, 'no message is waiting')
+        elif kind in ('receiveAll', 'keep') and self.channels is not None:
+            return self.receive_all(src, body)
+        return error(10, f'unknown message type: {kind}')
 
     def find_outcome(self, tx):
         if tx not in self.transfers:
