@@ -144,4 +144,5 @@ export const UNCHECKED_CODES = [
   'untolerated-fault',
   'only-errors',
   'idle-rule',
+  'long-queue',
 ] as const;

@@ -71,6 +71,8 @@ function requireVerdict(facts: RunFacts, check: CheckResult): Obligation {
       isQuiet: keptRuleOf(history).length > 0,
       ...(isListed && !request.optional && { isRequiredInSuite: true }),
     });
+  // The requests that timed out may also hide a hang.
+  if (hasCode('long-queue') && !request.optional) return obligation.open(why, { required: true, group });
   const lacksEvents = isNamed
     ? reason === 'unsupported' || reason === 'bad-evidence'
     : coverage.unjudged.some((one) => one.reason !== 'vacuous' && REMEDY_BY_REASON[one.reason] === undefined);

@@ -136,7 +136,7 @@ function formatRemedy(history: History, { reason, code, evidence }: MissingEvide
   // The members did report such evidence, and the reason says what is wrong with it.
   const isUnclear = ['ambiguous', 'bad-evidence'].includes(reason) && memberEventsOf(history).length > 0;
   // The reason already says what to change.
-  if (code === 'unstated-assumption') return '';
+  if (code === 'unstated-assumption' || code === 'long-queue') return '';
   return isUnclear || isRemedyFutile(history, reason) ? '' : `. ${remedy[0].toUpperCase()}${remedy.slice(1)}`;
 }
 

@@ -22,6 +22,7 @@ import { transactionNamedBy } from '../../diagnosis/paxos-trace.js';
 import { explainUnsettled, explainWaitingOperation } from '../../diagnosis/stuck-transaction.js';
 import { messageContractOf } from '../protocol/body-schema.js';
 import { checkAdapterErrors, checkSilentMembers, findAdapterErrorReplies } from './adapter-errors.js';
+import { type Backlog, findBacklog } from './backlog.js';
 import { checkRecovery } from './unrecovered.js';
 
 /**
@@ -58,7 +59,7 @@ function check(history: History, { everyNode }: Record<string, unknown>): Findin
   const { patience = 0, spec } = history.header;
   const mayIgnoreRequests = everyNode === false || traitsOf(spec).toleratesErrors;
   const findings = createFindings(history);
-  const { unsettled } = runMilestonesOf(history);
+  const { unsettled, done } = runMilestonesOf(history);
   const { count, session, invoke, end, ending, isHarness, isGiven } = clientOperationsOf(history);
   const counts = { operations: 0, answered: 0, disturbed: 0, questions: 0 };
   const adapterErrors = findAdapterErrorReplies(history);
@@ -82,13 +83,19 @@ function check(history: History, { everyNode }: Record<string, unknown>): Findin
   const [unrecovered] = rowsOfKind(history, 'run', 'unrecovered');
   /** Maelstrom lets any operation time out, so for its systems these cause only a warning. */
   const timeouts: number[] = [];
+  const backlog = findBacklog(history);
+  function judgeUnanswered(i: number): void {
+    if (backlog.explains(invoke[i], replyRows.get(i) ?? (done < 0 ? history.length - 1 : done)))
+      leaveToBacklog(findings, 'unanswered', `an operation got no reply in time (event ${invoke[i]})`);
+    else reportUnanswered(findings, i, replyRows.get(i));
+  }
   for (let i = 0; i < count; i++) {
     if (isGiven(i)) continue;
     if (isHarness(i)) counts.questions++;
     else counts.operations++;
     if (isHarness(i)) continue;
     if (ending[i] === PENDING) {
-      if (notChecked === undefined && unrecovered === undefined) reportUnanswered(findings, i);
+      if (notChecked === undefined && unrecovered === undefined) judgeUnanswered(i);
     } else if (ending[i] === ENDED_INFO && silent.has(session[i]))
       reportSilentClient(findings, i, silent.get(session[i])!);
     else if (adapterErrors.has(i)) continue;
@@ -98,15 +105,14 @@ function check(history: History, { everyNode }: Record<string, unknown>): Findin
     else if (isDisturbed(invoke[i], end[i])) counts.disturbed++;
     else if (history.time[end[i]] - history.time[invoke[i]] < patience) continue;
     else if (mayIgnoreRequests) timeouts.push(i);
-    else if (!isOverloaded && end[i] < Math.min(lastNodeEvent, untolerated?.row ?? Infinity))
-      reportUnanswered(findings, i, replyRows.get(i));
+    else if (!isOverloaded && end[i] < Math.min(lastNodeEvent, untolerated?.row ?? Infinity)) judgeUnanswered(i);
   }
   if (notChecked === undefined && everyNode !== false) checkIgnoredRequests(findings);
   if (timeouts.length > 0) warnOfTimeouts(findings, timeouts);
   if (notChecked === undefined && unrecovered !== undefined) reportUnrecoveredMembers(findings, unrecovered);
   else if (notChecked === undefined) {
     checkRecovery(findings, everyNode !== false);
-    checkEndOfRun(findings, mayIgnoreRequests);
+    checkEndOfRun(findings, mayIgnoreRequests, backlog);
     checkAdapterErrors(findings, adapterErrors);
     if (everyNode !== false) checkSilentMembers(findings, adapterErrors);
   } else findings.unjudged(Object.keys(progress.rules), ...notChecked);
@@ -117,6 +123,12 @@ function check(history: History, { everyNode }: Record<string, unknown>): Findin
 function isLeftToStep(history: History, operation: number): boolean {
   const isRaw = RAW_BODY_FIELD in clientOperationsOf(history).args(operation);
   return isRaw && !traitsOf(history.header.spec).prescribesProtocol && isExpected(history, operation);
+}
+
+function leaveToBacklog({ unjudged }: FindingsBuilder, rule: string, what: string): void {
+  const limit = rule === 'unsettled' ? 'limits.settle' : 'limits.timeout';
+  const why = `${what}, but the nodes kept answering a long queue of requests. Lower the load, or raise ${limit}`;
+  unjudged(rule, 'ambiguous', why, 'long-queue');
 }
 
 /** An adapter never sees a late reply, so only a long wait shows that its member is not just slow. */
@@ -215,11 +227,14 @@ const FINAL_REQUEST_NAMES = new Map([
   ['outcome', "query for a transfer's outcome"],
 ]);
 
-function checkEndOfRun({ history, violation, unjudged, warn }: FindingsBuilder, mayIgnoreRequests: boolean): void {
+function checkEndOfRun(findings: FindingsBuilder, mayIgnoreRequests: boolean, backlog: Backlog): void {
+  const { history, violation, unjudged, warn } = findings;
   const { healed, unsettled } = runMilestonesOf(history);
   const unknownType = unsettled < 0 ? undefined : findUnknownType(history, healed, unsettled);
   if (unknownType !== undefined)
     unjudged('unsettled', 'bad-evidence', `messages of the unknown type "${unknownType}" may be heartbeats`);
+  else if (unsettled >= 0 && healed >= 0 && backlog.explains(healed, unsettled))
+    leaveToBacklog(findings, 'unsettled', 'the system did not settle in time');
   else if (unsettled >= 0) {
     const { sender, message, last, times } = mostRepeatedMessage(history, healed, unsettled);
     violation(
@@ -243,6 +258,8 @@ function checkEndOfRun({ history, violation, unjudged, warn }: FindingsBuilder, 
   for (const { row, node, requestType, why } of unanswered) {
     const what = FINAL_REQUEST_NAMES.get(requestType) ?? `"${requestType}" request`;
     if (mayIgnoreRequests) warn(`${node} did not reply to the final ${what}`);
+    else if (backlog.explainsTimeout(row))
+      leaveToBacklog(findings, 'silent', `${node} did not reply to the final ${what}`);
     else
       violation(
         'silent',
