@@ -1,7 +1,7 @@
 import { SYSTEMS } from '../banks/registry.js';
 import { parseHistory } from '../history/io/read.js';
 import { memorySink } from '../history/io/recorder/sinks.js';
-import type { Host } from '../hosts/host.js';
+import type { Host, HostListener } from '../hosts/host.js';
 import { createEventQueue } from '../hosts/sim/event-queue.js';
 import { createSimulator } from '../hosts/sim/simulator.js';
 import { parseScenario } from '../scenario/parse.js';
@@ -21,9 +21,9 @@ const EARLY = 30e6;
 
 /**
  * Simulates a run on a host that claims to be NATS, which enables the failure detector. `deliveryTime` maps the time of a
- * delivery to n2 to the time at which n2 receives it, or to undefined if it never does.
+ * delivery to n2 to the time at which n2 receives it, or to undefined if it never does. The nodes in `dying` exit early.
  */
-function run(deliveryTime: (at: number) => number | undefined, faults = '') {
+function run(deliveryTime: (at: number) => number | undefined, faults = '', dying: readonly string[] = []) {
   const text = `scenario: n2 is slow or silent
 system: snapshot-bank
 workload: {clients: 3, operations: 300, mix: {send: 1, balance: 2}}
@@ -41,7 +41,16 @@ faults: [${faults}]
     driver: createScenarioDriver(scenario),
     recorder: sinkRecorderFactory(sink, header),
   });
-  const simulator = createSimulator({ seed: 1, programs, inbox: scenario.network.inbox }, runner.listener);
+  const listener: HostListener = {
+    ...runner.listener,
+    exited: (node, incarnation, status) =>
+      runner.listener.exited(
+        node,
+        incarnation,
+        dying.includes(node) ? { code: 1, signal: null, planned: false } : status,
+      ),
+  };
+  const simulator = createSimulator({ seed: 1, programs, inbox: scenario.network.inbox }, listener);
   const host: Host = {
     ...simulator,
     kind: 'nats',
@@ -52,6 +61,9 @@ faults: [${faults}]
     },
   };
   runner.start(host, superviseNodes);
+  simulator.schedule(EARLY, () => {
+    for (const node of dying) simulator.end(node, 1, 'kill');
+  });
   simulator.run(runner.finished);
   const history = parseHistory(sink.bytes(), 'odd');
   const { verdict, checks } = checkRun(scenario, history, runner.silent());
@@ -77,6 +89,19 @@ test('names a node that stops receiving, ends the run early, and still reads the
   expect(rules).toEqual(['unanswered', 'silent']);
   expect(isRecorded).toBe(true);
   expect(duration).toBeLessThan(25 * S);
+});
+
+test('ends the run without any timeout once every node has died', () => {
+  const { verdict, rules, duration } = run((at) => at, '', ['n1', 'n2', 'n3']);
+  expect([verdict, rules]).toEqual(['fail', expect.arrayContaining(['died'])]);
+  expect(duration).toBeLessThan(S);
+});
+
+test.each([
+  ['is alive', ''],
+  ['is due to restart', '{at: 0ms, for: 2s, crash: n3}'],
+])('goes on after the death of two nodes while the third %s', (_, faults) => {
+  expect(run((at) => at, faults, ['n1', 'n2']).duration).toBeGreaterThan(10 * S);
 });
 
 test('does not declare a node silent that is merely slower than the operation timeout', () => {
@@ -106,6 +131,8 @@ test('describes the first silent node and lists only a few of the others', () =>
     ping() {},
     isUndisturbed: () => true,
     isAlive: () => true,
+    hasNodeLeft: () => true,
+    latestDue: () => 0,
     onSilent: (node) => found.push(node),
   });
   expect(detector.describe()).toBeUndefined();
@@ -132,6 +159,8 @@ test('skips the grace period for a node whose process has exited', () => {
     ping() {},
     isUndisturbed: () => true,
     isAlive: (node) => node === 'n1',
+    hasNodeLeft: () => true,
+    latestDue: () => 0,
     onSilent: (node) => found.push([node, queue.now()]),
   });
   for (const node of ['n1', 'n2']) detector.requestDelivered(node);

@@ -15,7 +15,7 @@ export interface FailureDetector {
   heardFrom(node: string): void;
   /**
    * Call when the node exits unexpectedly. It is declared silent after two timeouts, so the effect on others is
-   * recorded.
+   * recorded. If it was the last node, only the messages in flight are waited for.
    */
   died(node: string): void;
   /** Returns whether the node has been pinged and has published nothing since. */
@@ -39,6 +39,10 @@ export interface FailureDetectorPorts {
   /** Returns true if no fault, on this node or elsewhere, could currently keep it from replying. */
   isUndisturbed(node: string): boolean;
   isAlive(node: string): boolean;
+  /** See Supervisor.hasNodeLeft. */
+  hasNodeLeft(): boolean;
+  /** Returns when the last message in flight arrives. */
+  latestDue(): number;
   /** `since` is the time of the node's last publication, in ns. */
   onSilent(node: string, since: number): void;
 }
@@ -47,6 +51,9 @@ export interface FailureDetectorPorts {
  * The grace period is counted in checks, not elapsed time, so that suspending the machine for an hour costs one check.
  */
 const CHECKS = 20;
+
+/** How long a client process may take to report the last reply of the last node, in ns. */
+const REPORT_GRACE = 200e6;
 
 /** How many silent nodes `describe` names after the first. */
 const MAX_NAMED = 4;
@@ -94,7 +101,11 @@ export function createFailureDetector(ports: FailureDetectorPorts): FailureDetec
       const wait = waits.get(node);
       if (wait?.checks === CHECKS) return;
       wait?.timer.cancel();
-      waits.set(node, { timer: schedule(now() + 2 * timeout, () => declareSilent(node)), checks: CHECKS });
+      const effectsEnd = ports.hasNodeLeft() ? Infinity : Math.max(now(), ports.latestDue()) + REPORT_GRACE;
+      waits.set(node, {
+        timer: schedule(Math.min(now() + 2 * timeout, effectsEnd), () => declareSilent(node)),
+        checks: CHECKS,
+      });
     },
     isSuspected: (node) => waits.get(node)?.checks !== undefined,
     isSilent: (node) => waits.get(node)?.checks === CHECKS,

@@ -31,6 +31,8 @@ export interface Supervisor {
   /** Returns whether the node is starting, or is killed or paused by a fault. False after an unexpected exit. */
   isUnavailable(node: string): boolean;
   isAlive(node: string): boolean;
+  /** Returns whether any node is alive, or will restart when a fault ends. */
+  hasNodeLeft(): boolean;
   /** Returns the number of the node's latest incarnation. */
   incarnationOf(node: string): number;
   /** Resends `init`, which a node on NATS must always reply to. */
@@ -229,6 +231,7 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
       return killed || pauses > 0 || (alive && !ready);
     },
     isAlive: (id) => nodes.get(id)!.alive,
+    hasNodeLeft: () => ports.nodes.map((id) => nodes.get(id)!).some(({ alive, crashes }) => alive || crashes > 0),
     incarnationOf: (id) => nodes.get(id)!.incarnation,
     ping(id) {
       const { alive, incarnation } = nodes.get(id)!;

@@ -119,6 +119,8 @@ export function createRunComponents(run: RunContext, supervise: Supervise, event
           canPing: (node) => !stdioNodes.has(node),
           isUndisturbed: (node) => isNodeUndisturbed(components, node),
           isAlive: supervisor.isAlive,
+          hasNodeLeft: supervisor.hasNodeLeft,
+          latestDue: relay.latestDue,
           onSilent: (node, since) => events.onSilent(node, formatSilentSince(since)),
         });
   const clients = createRunClients(run, {

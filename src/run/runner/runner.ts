@@ -155,7 +155,7 @@ export function createRunner(options: RunnerOptions): Runner {
     advanceTo('stopping');
   }
 
-  /** Skips the remaining operations, which would only time out against a silent participant. */
+  /** Skips the remaining operations, which would only time out against a silent participant. Without any node, so would the final reads. */
   function endEarly(participant: string, why: string): void {
     const { run, components } = active!;
     firstSilent ??= `${participant} ${why}`;
@@ -167,7 +167,8 @@ export function createRunner(options: RunnerOptions): Runner {
       life: components.supervisor.incarnationOf(participant),
       why,
     });
-    advanceTo('settling');
+    const isWaitNeedless = run.host.kind !== 'sim' && !components.supervisor.hasNodeLeft();
+    advanceTo(isWaitNeedless ? 'stopping' : 'settling');
   }
 
   return {
