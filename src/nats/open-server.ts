@@ -44,9 +44,9 @@ export async function openServerBroker(plan: BrokerPlan): Promise<Broker> {
   let stopping: Promise<void> | undefined;
 
   const server = startServerProcess(program, configFile, folder, (line) => permissionMonitor.onLogLine(line));
-  void server.exited.then(() => {
+  void server.exited.then((how) => {
     if (stopping !== undefined) return;
-    for (const listener of crashListeners) listener(`nats-server exited: ${server.lastLine()}`);
+    for (const listener of crashListeners) listener(`nats-server ${how}`);
   });
 
   let system: NatsClient | undefined;

@@ -9,7 +9,8 @@ import { guardGroup, releaseGroup } from '../support/process-groups.js';
 /** A nats-server process, which cannot outlive this program. */
 export interface ServerProcess {
   pid: number | undefined;
-  exited: Promise<void>;
+  /** Resolves with the reason, which completes a sentence whose subject is the server. */
+  exited: Promise<string>;
   /** Returns the last line of the server's log. */
   lastLine(): string;
   /** Resolves with the port for clients once the server listens, or with undefined if it exits or the time runs out. */
@@ -17,6 +18,9 @@ export interface ServerProcess {
   /** Sends the signal, kills the server if it does not exit soon, and resolves when it has exited. */
   stop(signal?: 'SIGTERM' | 'SIGKILL'): Promise<void>;
 }
+
+/** How the server and Go's runtime announce an exit. Other lines, even errors, may be about any client. */
+const EXIT_NOTICE = /\[FTL\]|\[INF\] Trapped |^panic: |^fatal error: /;
 
 /** Starts nats-server. The configuration must set `ports_file_dir` to `folder`. */
 export function startServerProcess(
@@ -34,13 +38,17 @@ export function startServerProcess(
   if (pid !== undefined) guardGroup(pid);
   let isRunning = pid !== undefined;
   let lastLine = '';
+  let exitNotice: string | undefined;
   const watched = watchChild(server);
-  const exited = watched.exited.then(() => {
+  const exited = watched.exited.then(({ code, signal }) => {
     isRunning = false;
     if (pid !== undefined) releaseGroup(pid);
+    const how = signal === null ? `exited with code ${code}` : `was killed by ${signal}`;
+    return exitNotice === undefined ? how : `${how}: ${exitNotice}`;
   });
   createInterface({ input: server.stderr! }).on('line', (line) => {
     lastLine = line;
+    if (EXIT_NOTICE.test(line)) exitNotice ??= line;
     onLogLine(line);
   });
   return {
@@ -56,9 +64,9 @@ export function startServerProcess(
       }
       return undefined;
     },
-    stop(signal = 'SIGTERM') {
+    async stop(signal = 'SIGTERM') {
       watched.stop(signal);
-      return exited;
+      await exited;
     },
   };
 }
