@@ -54,7 +54,15 @@ export const MAX_STEP_FRAMES = 200_000;
 export const MAX_STEP_BYTES = 256 * 2 ** 20;
 
 /** A step has exceeded one of these limits, which is the message. */
-export class StepLimitError extends LinkError {}
+export class StepLimitError extends LinkError {
+  /** What the step had produced by then. */
+  readonly frames: readonly Frame[];
+
+  constructor(limit: string, frames: readonly Frame[]) {
+    super(limit);
+    this.frames = frames;
+  }
+}
 
 /** Starts a process without waiting for its link, so that several can start in parallel. Throws NotSimulableError. */
 export function startLinkProcess(command: LinkCommand, monitor: ProcessMonitor): LinkProcess {
@@ -227,8 +235,8 @@ function readStep(readFrame: () => Frame | undefined, frames: Frame[]): Frame | 
     }
     frames.push(frame);
     bytes += frame.payload.length;
-    if (++count > MAX_STEP_FRAMES) throw new StepLimitError(`${MAX_STEP_FRAMES} messages, events and writes`);
-    if (bytes > MAX_STEP_BYTES) throw new StepLimitError(`${MAX_STEP_BYTES} bytes`);
+    if (++count > MAX_STEP_FRAMES) throw new StepLimitError(`${MAX_STEP_FRAMES} messages, events and writes`, frames);
+    if (bytes > MAX_STEP_BYTES) throw new StepLimitError(`${MAX_STEP_BYTES} bytes`, frames);
   }
   return undefined;
 }

@@ -3,6 +3,7 @@ import { type Envelope, payloadBytes } from '../../../hosts/node-api/envelope.js
 import { integerIn, keyedRandom } from '../../../hosts/node-api/random.js';
 import { selectIncarnationStalls } from '../../../hosts/node-api/stalls.js';
 import type { IncarnationContext, SimulatedCode } from '../../../hosts/sim/incarnation.js';
+import { truncateText } from '../../../support/format-text.js';
 import { createNativeKind, createServerKind } from '../native/machine.js';
 import { createAdapterKind } from './adapter-kind.js';
 import { createAlarm } from './alarm.js';
@@ -22,7 +23,7 @@ import { startHostedLink } from './hosted/hosted-link.js';
 import type { InputWords } from './hosted/link-api.js';
 import { createLateEffects } from './late-effects.js';
 import type { LinkContext, LinkedNode, LinkKind } from './link-kind.js';
-import { createLinkOutput } from './link-output.js';
+import { createLinkOutput, type LinkOutput } from './link-output.js';
 import { type LinkProcess, StepLimitError } from './link-process.js';
 import type { ProcessEnd } from './monitor.js';
 import { acquireProcess, releaseProcess } from './pool.js';
@@ -284,11 +285,29 @@ function reportHang({ context, output }: LinkedNode, [input]: InputWords, hang: 
   context.exit({ code: null, signal: 'SIGKILL', planned: true });
 }
 
-function failRun({ command, context }: LinkedNode, error: unknown): void {
+/** The number of frames of an endless step that are applied, and the number of characters that are quoted from its output. */
+const MAX_APPLIED_FRAMES = 20;
+const MAX_QUOTE_LENGTH = 200;
+
+const isOutput = ({ words }: Frame): boolean => words[0] === 'stdout' || words[0] === 'log';
+
+function quoteLastOutput(frames: readonly Frame[], output: LinkOutput): string {
+  // A program may write a line and its end separately.
+  const printed = frames.slice(-MAX_APPLIED_FRAMES).filter(isOutput).map(output.decode);
+  const lines = printed.join('').trim().split('\n');
+  return lines[0] === '' ? '' : `. Its last output:\n${truncateText(lines.at(-2) ?? lines[0], MAX_QUOTE_LENGTH)}`;
+}
+
+function failRun({ command, context, output }: LinkedNode, error: unknown): void {
   if (error instanceof StepLimitError) {
+    const quote = quoteLastOutput(error.frames, output);
+    // As in real time, what the program printed first may break the protocol. Only a prefix of the step is a true history.
+    const first = error.frames.slice(0, MAX_APPLIED_FRAMES);
+    const other = first.findIndex((frame) => !isOutput(frame));
+    first.slice(0, other < 0 ? undefined : other).forEach(output.apply);
     context.hang(
       `exceeded the simulator's limit: it produced more than ${error.message} without waiting for anything. Look for an ` +
-        'endless loop. If that much is intended, omit --sim, and set "limits: {traffic: 10}"',
+        `endless loop. If that much is intended, omit --sim, and set "limits: {traffic: 10}"${quote}`,
     );
     return context.exit({ code: null, signal: 'SIGKILL', planned: true });
   }

@@ -66,6 +66,17 @@ describe('Python', () => {
     expect(summarizeStdioRun(simulate(program, { flags: ['-u'] }))).toEqual(PASSED);
   });
 
+  testPython('an endless loop that prints is quoted, and breaks the protocol as in real time', async () => {
+    const program = pythonProgram(`
+      print(answer(input()), flush=True)
+      input()
+      while True: print('waiting for the lock', flush=True)`);
+    expect(summarizeStdioRun(simulate(program))).toMatchObject({
+      violations: expect.arrayContaining([expect.stringMatching(/garbled: .*waiting for the lock/)]),
+      broken: expect.stringMatching(/endless loop.*Its last output:\swaiting for the lock$/),
+    });
+  });
+
   testPython('select times out in virtual time, and stderr is the log', async () => {
     const program = pythonProgram(`
       print(answer(input()), flush=True)
