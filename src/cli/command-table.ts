@@ -8,6 +8,8 @@ export interface CommandRow {
   summary: string;
   /** Imports the command, so that a start loads only the code that it needs. */
   load(): Promise<AddCommand>;
+  /** Set if the command waits for a user or for work until it is stopped, so that its silence needs no progress line. */
+  mayIdle?: true;
   /** Replacements for the usual exit codes, if the command stands in for another tool. */
   exitCodes?: Readonly<Record<number, number>>;
 }
@@ -58,6 +60,7 @@ const CORE_COMMANDS: readonly CommandRow[] = [
   {
     name: 'join',
     position: 170,
+    mayIdle: true,
     summary: 'run one node of a run that was started with --external',
     load: async () => (await import('./commands/join.js')).addJoinCommand,
   },

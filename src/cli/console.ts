@@ -91,7 +91,6 @@ function fitLine(line: string, detail: string | undefined, columns: number | und
 export function showActivity(console: CliConsole, { label, text }: Activity): () => void {
   const progress = createProgressLine(console, { isMinor: true });
   progress.show(label, text);
-  console.ticker?.expectBlocking();
   return progress.clear;
 }
 

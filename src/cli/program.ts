@@ -5,7 +5,7 @@ import { withCommandCache } from '../support/command-cache.js';
 import { VERSION } from '../support/package-root.js';
 import { maskSecrets, redactUrls } from '../support/redact.js';
 import { COMMANDS, type CommandRow, translateExitCode } from './command-table.js';
-import type { CliConsole } from './console.js';
+import { type CliConsole, showActivity } from './console.js';
 import { handleCliError } from './error-handler.js';
 import { groupFlags } from './flags/flag-groups.js';
 import { guardOutputFlags } from './flags/output-flags.js';
@@ -28,16 +28,23 @@ export function createFullProgram(): Promise<Command> {
 /** Runs a command line, given as the arguments after the program name, and returns its exit code. Never throws. */
 export async function runCommandLine(args: readonly string[], console: CliConsole): Promise<number> {
   let code: number = EXIT.asExpected;
+  let endActivity = (): void => {};
   try {
     const program = await createProgram(commandsToLoad(args), console, (finished) => void (code = finished));
     if (args.length === 0) {
       program.outputHelp({ error: true });
       return EXIT.badInput;
     }
+    // This line shows whenever the command has no more specific one, wherever it blocks.
+    program.hook('preAction', (_, command) => {
+      const mayIdle = COMMANDS[command.name()]?.mayIdle || command.opts().watch;
+      if (!mayIdle) endActivity = showActivity(console, { label: command.name(), text: 'working' });
+    });
     await withCommandCache(() => program.parseAsync([...args], { from: 'user' }));
   } catch (error) {
     code = handleCliError(error, console);
   }
+  endActivity();
   if (code === EXIT.badInput) for (const hint of describeInstalledExamples(args)) console.err(`${hint}\n`);
   return translateExitCode(args, code);
 }

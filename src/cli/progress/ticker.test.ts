@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { compiledEntry } from '../../support/package-root.js';
 import { type CliConsole, createProgressLine, showActivity } from '../console.js';
+import { runCommandLine } from '../program.js';
 import { createBoardMemory, ERASE_LINE, openProgressBoard, type ProgressBoard } from './board.js';
 import { createProgressSchedule } from './schedule.js';
 import { createProgressTicker } from './ticker.js';
@@ -38,7 +39,7 @@ function fakeConsole(columns?: number, env = {}) {
       board?.update((state) => written.push(...[takeText(state, now)].filter(Boolean)));
     }
   }
-  return { console, ticker, written, wait, hasThread: () => board !== undefined };
+  return { console, ticker, written, wait };
 }
 
 const PILOT = { label: 'pilot runs', text: 'run 1' };
@@ -75,10 +76,23 @@ test('a series of short phases is not silent, unless it prints results', () => {
   }
 });
 
-test('a short command prints nothing, and starts no thread unless it may block', () => {
-  const { console, ticker, written, wait, hasThread } = fakeConsole();
+test.each([
+  ['check', 'missing.jsonl'],
+  ['show', 'missing.jsonl'],
+  ['list', 'faults'],
+])('%s shows progress in a pipe, although it blocks at once and reports none itself', async (...args) => {
+  const { console, written, wait } = fakeConsole();
+  const block = () => wait(6);
+  await runCommandLine(args, { ...console, out: block, err: block });
+  expect(written[0]).toBe(`${args[0]}: working (5 s)\n`);
+  written.length = 0;
+  wait(60);
+  expect(written).toEqual([]);
+});
+
+test('a short command prints nothing', () => {
+  const { console, ticker, written, wait } = fakeConsole();
   createProgressLine(console).show('contention', '3 operations');
-  expect(hasThread()).toBe(false);
   ticker.setNotice('found\n');
   wait(4.5);
   ticker.setNotice(undefined);

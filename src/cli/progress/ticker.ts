@@ -21,8 +21,6 @@ export interface ProgressTicker {
   /** The detail of this process is shown, or else that of the worker which has had one longest. */
   setDetail: DetailObserver;
   currentDetail(): string | undefined;
-  /** Starts the thread now, because the main thread may not get to it later. */
-  expectBlocking(): void;
   /** Sets or withdraws escaped lines for standard error. They appear once the command has taken a few seconds. */
   setNotice(notice: string | undefined): void;
   /** Prints those lines now. */
@@ -34,9 +32,6 @@ export interface ProgressTicker {
 interface TaskStatus extends Omit<ProgressStatus, 'shownAt' | 'line'> {
   formatLine(detail: string | undefined): string;
 }
-
-/** Starting the thread costs as much as a short command's work, so it waits this long. */
-const THREAD_DELAY_MS = 1000;
 
 export function createProgressTicker(
   writeError: (text: string) => void,
@@ -50,7 +45,6 @@ export function createProgressTicker(
   const details = new Map<object | undefined, { text: string; shownAt: number }>();
   const chooseDetail = () => details.get(undefined) ?? [...details.values()][0];
   let hasThread = false;
-  setTimeout(() => statuses.size > 0 && ensureThread(), THREAD_DELAY_MS).unref();
 
   function ensureThread(): void {
     if (!hasThread) startThread(memory);
@@ -64,7 +58,8 @@ export function createProgressTicker(
   function publishStatus(): void {
     const status = [...statuses.values()].at(-1);
     const detail = chooseDetail();
-    if (status !== undefined && now() - startedAt >= THREAD_DELAY_MS) ensureThread();
+    // The main thread may block at any moment from now on, and could not start the other then.
+    if (status !== undefined) ensureThread();
     board.update((state) => {
       state.status = status && {
         ...status,
@@ -90,7 +85,6 @@ export function createProgressTicker(
       publishStatus();
     },
     currentDetail: () => chooseDetail()?.text,
-    expectBlocking: ensureThread,
     setNotice(notice) {
       board.update((state) => void (state.notice = notice?.slice(-MAX_TEXT_LENGTH)));
       if (notice === undefined) return;

@@ -8,6 +8,7 @@ export const workersFeature: Feature = {
     {
       name: 'worker',
       position: 160,
+      mayIdle: true,
       summary: 'simulate seeds for commands that use --workers',
       load: async () => (await import('./command.js')).addWorkerCommand,
     },
