@@ -2,6 +2,7 @@
 #include <dirent.h>
 #include <sys/mman.h>
 #include <sys/mount.h>
+#include <sys/sendfile.h>
 
 #include "files/files.h"
 
@@ -23,33 +24,85 @@ static void set_mount_attributes(const char *path, MountAttributes attributes) {
 
 void mount_empty(const char *path) { require(mount("tmpfs", path, "tmpfs", 0, "size=1g"), "mounts", path); }
 
+static int bind_mount(int source, const char *path) {
+  char name[32];
+  snprintf(name, sizeof name, "/proc/self/fd/%d", source);
+  return mount(name, path, nullptr, MS_BIND, nullptr);
+}
+
 static void mount_data_folder(int folder) {
-  char source[32];
-  snprintf(source, sizeof source, "/proc/self/fd/%d", folder);
   MUST(mkdir(DATA_FOLDER, 0700));
-  require(mount(source, DATA_FOLDER, nullptr, MS_BIND, nullptr), "mounts", DATA_FOLDER);
+  require(bind_mount(folder, DATA_FOLDER), "mounts", DATA_FOLDER);
   set_mount_attributes(DATA_FOLDER, (MountAttributes){.clear = READ_ONLY_ATTRIBUTE});
 }
 
-// If the kernel cannot do this, the folder stays read-only, and a program that writes there is refused.
-static void mount_private_copy(const char *path, int number) {
+// A larger file beside a mount is not copied, and stays read-only.
+enum { MAX_COPIED_BYTES = 256 * 1024 };
+
+static bool copy_file(int folder, const char *name, const char *path, const struct stat *status) {
+  SCOPED_FD from = openat(folder, name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
+  SCOPED_FD to = open(path, O_WRONLY | O_CREAT, 0600);
+  if (from < 0 || to < 0 || status->st_size > MAX_COPIED_BYTES) return false;
+  if (sendfile(to, from, nullptr, MAX_COPIED_BYTES) < 0) return false;
+  return fchmod(to, status->st_mode & ALLPERMS) == 0 && futimens(to, (struct timespec[]){status->st_atim, status->st_mtim}) == 0;
+}
+
+static void mount_private_copy(int lower, const char *path);
+
+// Other processes of the host may remove an entry at any time, so none of this has to succeed.
+// NOLINTNEXTLINE(misc-no-recursion): the depth is that of the host's mounts.
+static void copy_entry(int folder, const char *name, const char *parent) {
+  char path[PATH_MAX];
+  struct stat status;
+  SCOPED_FD entry = openat(folder, name, O_PATH | O_NOFOLLOW);
+  if (entry < 0 || fstat(entry, &status) < 0 || snprintf(path, sizeof path, "%s/%s", parent, name) >= PATH_MAX) return;
+  if (S_ISDIR(status.st_mode)) {
+    if (mkdir(path, 0777) == 0) mount_private_copy(entry, path);
+  } else if (S_ISLNK(status.st_mode)) {
+    char target[PATH_MAX] = {};
+    if (readlinkat(folder, name, target, sizeof target - 1) < 0 || symlink(target, path) < 0) return;
+  } else if (!S_ISREG(status.st_mode)) {
+    // As in an overlay, a socket or a named pipe is not connected to the host's.
+    mknod(path, status.st_mode, 0);
+  } else if (!copy_file(folder, name, path, &status)) {
+    bind_mount(entry, path);
+  }
+}
+
+// Mounts an overlay of `lower`. The kernel refuses that for a folder with a mount below it, as it refuses a plain bind mount,
+// so such a folder is rebuilt entry by entry. Any other that has no overlay stays read-only, and a program that writes there is
+// refused. NOLINTNEXTLINE(misc-no-recursion)
+static void mount_private_copy(int lower, const char *path) {
+  static int count;
   char upper[64];
   char work[64];
   char options[256];
-  if (access(path, W_OK) == 0 || equals(path, "/")) return;
-  SCOPED_FD lower = open(path, O_PATH);
-  snprintf(upper, sizeof upper, LINK_FOLDER "/upper-%d", number);
-  snprintf(work, sizeof work, LINK_FOLDER "/work-%d", number);
+  snprintf(upper, sizeof upper, LINK_FOLDER "/upper-%d", count);
+  snprintf(work, sizeof work, LINK_FOLDER "/work-%d", count++);
   snprintf(options, sizeof options, "lowerdir=/proc/self/fd/%d,upperdir=%s,workdir=%s,userxattr", lower, upper, work);
   MUST(mkdir(upper, 0777));
   MUST(mkdir(work, 0700));
-  mount("overlay", path, "overlay", 0, options);
+  if (mount("overlay", path, "overlay", 0, options) == 0 || bind_mount(lower, path) == 0) return;
+  int readable = openat(lower, ".", O_RDONLY | O_DIRECTORY);
+  if (readable < 0) return;
+  DIR *folder = fdopendir(readable);
+  if (!folder) refuse("internal", "fdopendir: %m");
+  if (mount(upper, path, nullptr, MS_BIND, nullptr) == 0)
+    for (const struct dirent *entry; (entry = readdir(folder));)
+      if (!equals(entry->d_name, ".") && !equals(entry->d_name, "..")) copy_entry(lower, entry->d_name, path);
+  closedir(folder);
+}
+
+static void make_private(const char *path) {
+  if (access(path, W_OK) == 0 || equals(path, "/")) return;
+  SCOPED_FD lower = open(path, O_PATH);
+  mount_private_copy(lower, path);
 }
 
 static bool needs_spare_home(void) {
   for (int i = 0; i < settings.environment.count; i++)
     if (equals(settings.environment.items[i], "HOME=" SPARE_HOME)) return true;
-  // A home folder that contains a mount cannot be copied.
+  // The home folder may be missing, or on a file system that allows no overlay.
   return access(settings.home, W_OK) < 0;
 }
 
@@ -84,7 +137,7 @@ void mount_file_systems(void) {
   mount_machine_files();
   // ttyname would search the host's terminals, which come and go.
   if (settings.has_terminal && access("/dev/pts", F_OK) == 0) mount_empty("/dev/pts");
-  for (int i = 0; i < settings.private_folders.count; i++) mount_private_copy(settings.private_folders.items[i], i);
+  for (int i = 0; i < settings.private_folders.count; i++) make_private(settings.private_folders.items[i]);
   if (settings.home && needs_spare_home()) replace_home_folder();
   if (settings.forwarders) MUST(symlink(settings.forwarders, "/run/bin"));
   restore_inodes();
