@@ -162,6 +162,8 @@ export interface StoreChange {
   kind: 'table' | 'key' | 'stream' | 'call' | 'answer';
   /** The columns that identify a row, if they are known. */
   primaryKey?: string[] | undefined;
+  /** Set for a Redis list, whose rows look like those of a string or a set. */
+  isList?: true | undefined;
   added: StoredRow[];
   removed: StoredRow[];
 }

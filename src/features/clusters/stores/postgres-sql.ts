@@ -32,6 +32,9 @@ const BLOATED_BYTES = 500_000;
 /** A client or a session may hold a block of this sequence's IDs. After a rewind, the block would be handed out twice. */
 const IS_POOLED = '(abs(seqincrement) > 1 OR seqcache > 1)';
 
+/** River and Oban list their running processes in these unlogged tables, and refill them after a crash. They are not saved. */
+const PRESENCE_TABLES = '^(river_(leader|client|client_queue)|oban_(peers|producers))$';
+
 /** The SQLSTATE of the errors that these functions raise. */
 export const POSTGRES_REFUSAL = 'TS001';
 
@@ -52,7 +55,8 @@ ALTER TABLE ${OWN}_sequences REPLICA IDENTITY FULL;
 CREATE OR REPLACE VIEW ${OWN}_relations AS
   SELECT c.oid AS relation, relkind, relpersistence, relnatts AS width, concat(nullif(nspname, 'public') || '.', relname) AS name
   FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
-  WHERE c.oid >= 16384 AND nspname NOT LIKE 'pg\\_%' AND nspname <> 'information_schema';
+  WHERE c.oid >= 16384 AND nspname NOT LIKE 'pg\\_%' AND nspname <> 'information_schema'
+    AND NOT (relpersistence = 'u' AND relname ~ '${PRESENCE_TABLES}');
 
 CREATE OR REPLACE VIEW ${OWN}_changes AS
   SELECT relation, literal, min(fields) AS fields, sum(sign)::int AS count FROM ${OWN}_log

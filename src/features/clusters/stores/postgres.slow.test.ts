@@ -346,3 +346,15 @@ testServer('starts moved sequences at an offset, and never moves one back', asyn
   await store.save(undefined, 2000);
   expect(await next()).toEqual([10_003_002, 20_003_100]);
 });
+
+testServer("a crash may empty a job queue's unlogged table of processes, but no other", async () => {
+  const crash = 'DELETE FROM information_schema.touchstone_uncrashed';
+  const sql = await saveSchema(
+    'CREATE UNLOGGED TABLE river_leader (id int); CREATE UNLOGGED TABLE oban_peers (id int)',
+  );
+  await sql(crash);
+  await store!.restore();
+  await sql('CREATE UNLOGGED TABLE sessions (id int)');
+  await expect(store!.restore()).rejects.toThrow('a crash has emptied the unlogged table sessions');
+  await sql('DROP TABLE sessions; INSERT INTO information_schema.touchstone_uncrashed SELECT');
+});

@@ -60,7 +60,7 @@ describe.each([1, 1000])('with %d other keys', (size) => {
       expect(await store.read()).toEqual([
         { name: 'a', kind: 'key', added: [{ value: '{"n":1}', expires: true }], removed: [{ value: '{"n":1}' }] },
         { name: 'h', kind: 'key', added: [{ x: '2', y: '2' }], removed: [{ x: '1', y: '2' }] },
-        { name: 'l', kind: 'key', added: [{ value: '2' }], removed: [] },
+        { name: 'l', kind: 'key', isList: true, added: [{ value: '2' }], removed: [] },
         { name: 's', kind: 'key', added: [], removed: [{ value: '1' }] },
         { name: 'z', kind: 'key', added: [{ value: 'm', score: '2' }], removed: [{ value: 'm', score: '1' }] },
         { name: '\\xff00', kind: 'key', added: [{ value: 'é' }], removed: [] },

@@ -275,7 +275,7 @@ function diffKey(versions: KeyVersions): StoreChange[] {
   if (isUnchanged(versions) || hasMerelyExpired) return [];
   const { key, type } = (current ?? saved)!;
   return diffStoredRows(
-    { name: toText(key), kind: type === 'stream' ? 'stream' : 'key' },
+    { name: toText(key), kind: type === 'stream' ? 'stream' : 'key', ...(type === 'list' && { isList: true }) },
     toRows(saved),
     toRows(current),
   );

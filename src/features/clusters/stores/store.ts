@@ -63,7 +63,7 @@ export function requireWithinLimit(count: number, limit: number, what: string): 
 
 /** Compares two multisets. Returns no change if they are equal. */
 export function diffStoredRows(
-  part: Pick<StoreChange, 'name' | 'kind'>,
+  part: Omit<StoreChange, 'added' | 'removed'>,
   saved: readonly StoredRow[],
   current: readonly StoredRow[],
 ): StoreChange[] {

@@ -32,7 +32,10 @@ export function trialEventSchemas(length: number) {
     },
     { follows: { type: 'boolean' }, overtakes: closedRecord({ id: COUNT, step: TEXT }, { lostClaim }) },
   );
-  const change = closedRecord({ name: TEXT, kind: TEXT, added: rows, removed: rows }, { primaryKey: listOf(TEXT) });
+  const change = closedRecord(
+    { name: TEXT, kind: TEXT, added: rows, removed: rows },
+    { primaryKey: listOf(TEXT), isList: { const: true } },
+  );
   const common = { number: COUNT, series: COUNT, since: eventIndex, stage: TEXT, changes: listOf(change) };
   const flag = { type: 'boolean' };
   const clock = listOf({ type: 'number' }, { minItems: 2, maxItems: 2 });

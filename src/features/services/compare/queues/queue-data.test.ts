@@ -21,6 +21,14 @@ function check(inTrial: StoreChange[], inSerialRuns: StoreChange[] = []) {
 const sidekiqJob = (args: number[], jid = 'a1') => json({ class: 'Remind', args, jid });
 const SIDEKIQ_PROCESS = key('worker1:7:0123456789ab', { info: '{}', busy: '0', beat: '1', quiet: 'false' });
 const BULL_LOG = { ...key('bull:mail:events', { event: 'added', jobId: '1' }), kind: 'stream' as const };
+const BULL_EVENT = { queue: 'accounts', id: 3, event: 'drained', data: {}, created_at_ms: 17 };
+const bullJob = (state: string) => ({ queue: 'accounts', state, opts: {}, attempts_made: 1, stalled_count: 0 });
+const DRAMATIQ_WORKERS = key('shop:__heartbeats__');
+const UUID = '0b0e5b0c-3f0c-4a5e-9d53-0c1f6f2a7b11';
+const MD5 = '9e107d9d372bb6826bd81d3542a419d6';
+const expiring = (name: string) => key(name, { expires: true, value: '"already active"' });
+const expiringList = (name: string): StoreChange => ({ ...expiring(name), isList: true });
+const DRAMATIQ_MESSAGES = key('shop:default.msgs', { [UUID]: '{"queue_name":"default","actor_name":"activate"}' });
 const LARAVEL_JOB = { queue: 'default', payload: '{}', attempts: 1, reserved_at: 17, available_at: 16 };
 
 /** For each library, what it stores after a retry, and a job that it holds for a crashed worker or for a further attempt. */
@@ -28,7 +36,33 @@ const LIBRARIES: [library: string, records: StoreChange[], held: StoreChange][] 
   ['Celery', [key('_kombu.binding.celery'), key('celery-task-meta-7'), key('unacked')], key('unacked_index')],
   ['RQ', [key('rq:queues'), key('rq:job:7'), key('rq:results:7'), key('rq:finished:default')], key('rq:wip:default')],
   ['Dramatiq', [key('dramatiq:__heartbeats__'), key('dramatiq:default.msgs')], key('dramatiq:__acks__.7.default')],
+  ['Celery', [table('celery_taskmeta', { id: 1 }), table('celery_tasksetmeta', { id: 1 })], key('unacked_index')],
+  ['RQ', [key('rq:queues')], key('rq:ready:default')],
+  [
+    'Dramatiq',
+    [DRAMATIQ_WORKERS, DRAMATIQ_MESSAGES, expiringList(MD5), expiringList(`out:default:activate:${UUID}`)],
+    key('shop:__acks__.7.default'),
+  ],
   ['Huey', [key('huey.results.shop')], key('huey.schedule.shop')],
+  ['Huey', [key('huey.counters.shop'), key('huey.c.shop.rate')], key('huey.leases.shop')],
+  ['Huey', ['huey_kv', 'huey_counter'].map((name) => table(name, { id: 1 })), table('huey_schedule', { id: 1 })],
+  ...['bullmq.', 'work.', ''].map((schema): (typeof LIBRARIES)[number] => [
+    'BullMQ',
+    [
+      table(`${schema}event`, BULL_EVENT),
+      table(`${schema}meta`, { queue: 'accounts' }),
+      table(`${schema}job`, bullJob('completed')),
+    ],
+    table(`${schema}job`, bullJob('active')),
+  ]),
+  ['Sidekiq', [SIDEKIQ_PROCESS, key(`it-${MD5.slice(8)}`)], key('retry', sidekiqJob([1]))],
+  [
+    'Laravel',
+    [table('job_batches', { total_jobs: 1, pending_jobs: 0, failed_job_ids: '[]' })],
+    table('jobs', LARAVEL_JOB),
+  ],
+  ['Oban', [], table('oban_jobs', { state: 'suspended' })],
+  ['JobRunr', [], table('jobrunr_jobs', { state: 'AWAITING' })],
   ['arq', [key('arq:result:7'), key('arq:queue:health-check')], key('arq:in-progress:7')],
   [
     'Procrastinate',
@@ -100,6 +134,10 @@ test.each([
   table('delayed_jobs', { run_at: 1 }),
   table('failed_jobs', { error: 'timeout' }),
   table('good_jobs', { title: 'baker' }),
+  table('event', { id: 1, event: 'signup', data: {} }),
+  table('job_batches', { size: 3 }),
+  key('chat:lobby.msgs', { [UUID]: 'hello' }),
+  expiringList(MD5),
   ...['queue:tickets', 'queues', 'retry', 'schedule', 'processes', 'celery', 'unacked'].map((name) => key(name)),
   ...['rq:queue:7', 'bull:7:bids', 'orders:id', 'orders:active', 'stat:processed'].map((name) => key(name)),
   key('queue:tickets', json({ class: 'first', args: [] })),
@@ -114,6 +152,32 @@ test("so is one that resembles the keys of the service's queue", () => {
   expect(check([credit(5), SIDEKIQ_PROCESS, key('visits:2026-01-01:14')]).verdict).toBe('fail');
   expect(check([credit(5), BULL_LOG, key('bull:mail:subscribers')]).verdict).toBe('fail');
   expect(check([credit(5), BULL_LOG, key('orders:active')]).verdict).toBe('fail');
+  for (const own of [expiring(MD5), key('shop:orders', { value: UUID })])
+    expect(check([credit(5), DRAMATIQ_WORKERS, DRAMATIQ_MESSAGES, own]).verdict).toBe('fail');
+  for (const name of ['events', 'metrics', 'active'])
+    expect(check([credit(5), table('event', BULL_EVENT), table(name, { id: 1 })]).verdict).toBe('fail');
+});
+
+test.each([
+  ['lease_timeout', key('huey.leases.shop')],
+  ['retry', table('django_q_ormq', { key: 'shop' })],
+])('the advice on a leased job names the setting %s', (setting, held) => {
+  expect(check([held]).because).toContain(`shorten its lease (${setting})`);
+});
+
+test.each([[[DRAMATIQ_MESSAGES, key('shop:default', { value: UUID })]], [[table('huey_task', { id: 1 })]]])(
+  'a waiting job is no data of the service (%#)',
+  (changes) => {
+    expect(check([credit(5), ...changes]).notes).toEqual({
+      'left-job': [`pay + fault in ${changes.at(-1)!.name} (waiting)`],
+    });
+  },
+);
+
+test('two tasks of Graphile Worker differ although their payloads are equal', () => {
+  const job = (id: number) =>
+    table('graphile_worker._private_jobs', { task_id: id, payload: {}, attempts: 0, max_attempts: 25 });
+  expect([1, 2].map((id) => check([credit(5), job(id)], [job(1)]).verdict)).toEqual(['pass', 'fail']);
 });
 
 test("a waiver for a queue's records still counts as used", () => {

@@ -4,7 +4,8 @@ import { sum } from '../../../../support/numbers.js';
 import { matchesIgnored } from '../../model/trials.js';
 import { type ChangedRow, flattenChanges, nameKeyTable, omitPaths, parseEmbeddedJson } from '../state/rows.js';
 import type { RunIndex } from '../state/run-index.js';
-import { JOB_QUEUES, type JobQueue, type JobState, type QueuePlace } from './table.js';
+import type { JobQueue, JobState, QueuePlace } from './job-queue.js';
+import { JOB_QUEUES } from './table.js';
 
 /**
  * Separates what a known job queue stores for itself from the service's data. A queue's statistics, logs and finished jobs differ after
@@ -155,7 +156,7 @@ function findOwners(changes: readonly StoreChange[], namespaces: readonly Namesp
 const wholeNames = new Map<RegExp, RegExp>();
 
 function matchPlace(
-  { name: pattern, fields }: QueuePlace,
+  { name: pattern, fields, accepts }: QueuePlace,
   name: string,
   change: StoreChange,
 ): RegExpExecArray | undefined {
@@ -163,7 +164,8 @@ function matchPlace(
   const match = getOrCreate(wholeNames, pattern, () => new RegExp(`^(?:${pattern.source})$`, `s${pattern.flags}`)).exec(
     name,
   );
-  if (match === null || fields === undefined) return match ?? undefined;
+  if (match === null || accepts?.(change) === false) return undefined;
+  if (fields === undefined) return match;
   const hasFields = (row: StoredRow) => {
     const value = change.kind === 'key' ? Object(parseEmbeddedJson(row.value)) : {};
     return fields.every((field) => field in row || field in value);

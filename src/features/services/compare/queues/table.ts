@@ -1,4 +1,5 @@
-import type { StoredRow } from '../../../../history/trial-events.js';
+import type { StoreChange, StoredRow } from '../../../../history/trial-events.js';
+import type { JobQueue, JobState } from './job-queue.js';
 
 /**
  * What the known job queues store for themselves, with one row for each library. queue-data.ts applies the rows.
@@ -7,33 +8,6 @@ import type { StoredRow } from '../../../../history/trial-events.js';
  * `isCommon`. Sidekiq's `queue:default` is recognized by the field `jid` of its elements. Its `queues` could be an application's set, and counts
  * only if another place has shown that the service uses Sidekiq.
  */
-
-/** A job that has not succeeded. It is `waiting` for a worker, `delayed` until a time or a retry, `taken` by a worker, or `dead`. */
-export type JobState = 'waiting' | 'delayed' | 'taken' | 'dead';
-
-/** Some tables or keys of a library. */
-export interface QueuePlace {
-  /** Matches the whole name. The group `prefix` captures a namespace that the user may choose. */
-  name: RegExp;
-  /** The columns or fields that each row must have. Those of a Redis value in JSON count too. */
-  fields?: string[];
-  /** Set if an application might use the name too. It is then matched only after a `prefix` that another place has captured, even an empty one. */
-  isCommon?: true;
-  /** Set if each row or element stands for one job. The function returns undefined for a job that has finished. */
-  jobs?: JobState | ((row: StoredRow) => JobState | undefined);
-}
-
-export interface JobQueue {
-  library: string;
-  /** The first that matches counts. */
-  places: QueuePlace[];
-  /** The columns that say what a job will do, as `compare.ignore` would name them without their table. */
-  payload?: string[];
-  /** The minutes within which the default settings bring back the job of a crashed worker. It is absent if that takes an hour or more. */
-  redeliveryMinutes?: number;
-  /** The setting that shortens that time. */
-  leaseSetting?: string;
-}
 
 /** Reads a job's state from one column. */
 const byColumn = (column: string, states: Record<string, JobState>) => (row: StoredRow) => states[String(row[column])];
@@ -44,6 +18,16 @@ const byLock = (column: string) => (row: StoredRow) => {
   return Number(row.attempts) > 0 ? 'delayed' : 'waiting';
 };
 
+const listRows = ({ added, removed }: StoreChange) => [...added, ...removed];
+
+/** Dramatiq keeps a queue's messages in a hash by their IDs. Each has the name of this field, in JSON or pickled. */
+const holdsDramatiqMessages = (change: StoreChange) =>
+  listRows(change).every((row) => Object.values(row).every((message) => String(message).includes('actor_name')));
+
+/** Dramatiq stores a result as a list that expires. An application's cache with such a name would be a string or a hash. */
+const isDramatiqResult = (change: StoreChange) =>
+  change.isList === true && listRows(change).every(({ expires }) => expires);
+
 const PG_BOSS_STATE = byColumn('state', { created: 'waiting', retry: 'delayed', active: 'taken', failed: 'dead' });
 const SIDEKIQ_JOB = ['jid', 'class', 'args'];
 
@@ -53,6 +37,7 @@ export const JOB_QUEUES: readonly JobQueue[] = [
     places: [
       { name: /(?<prefix>.*)(?:_kombu\.binding|celery-task(?:set)?-meta-).+/ },
       { name: /.*celery\.pidbox.*|.*celeryev\..+|django_celery_(?:results_\w+|beat_periodictasks)/ },
+      { name: /(?:\w+\.)?celery_task(?:set)?meta/ },
       { name: /(?<prefix>.*)unacked_index/, jobs: 'taken' },
       { name: /unacked(?:_mutex)?|chord-unlock-.+/, isCommon: true },
       { name: /.+/, fields: ['body', 'content-encoding', 'content-type', 'properties'], jobs: 'waiting' },
@@ -66,7 +51,7 @@ export const JOB_QUEUES: readonly JobQueue[] = [
       { name: /(?<prefix>rq:)(?:queues|workers|clean_registries:.+)/ },
       { name: /(?<prefix>.+:)job:.+/, fields: ['data', 'origin', 'enqueued_at', 'description'] },
       { name: /(?<prefix>.+:)worker:.+/, fields: ['last_heartbeat', 'birth', 'queues'] },
-      { name: /wip:.+|queue:.+:intermediate/, isCommon: true, jobs: 'taken' },
+      { name: /(?:wip|ready):.+|queue:.+:intermediate/, isCommon: true, jobs: 'taken' },
       { name: /queue:.+/, isCommon: true, jobs: 'waiting' },
       { name: /(?:scheduled|deferred):.+/, isCommon: true, jobs: 'delayed' },
       { name: /failed:.+/, isCommon: true, jobs: 'dead' },
@@ -82,8 +67,14 @@ export const JOB_QUEUES: readonly JobQueue[] = [
       { name: /.+:__acks__\..+\.DQ|.+:.+\.DQ/, jobs: 'delayed' },
       { name: /.+:__acks__\..+/, jobs: 'taken' },
       { name: /.+:.+\.XQ/, jobs: 'dead' },
-      { name: /.+:__heartbeats__|dramatiq:.+\.msgs|dramatiq-results:.+|django_dramatiq_task/ },
+      // Results have a namespace of their own, so the prefix is empty.
+      { name: /(?<prefix>).+:__heartbeats__/ },
+      { name: /dramatiq:.+\.msgs|dramatiq-results:.+|django_dramatiq_task/ },
       { name: /dramatiq:[^:]+/, jobs: 'waiting' },
+      // In another namespace, only its messages show that a key is a queue. The prefix is that key's whole name.
+      { name: /(?<prefix>.+:.+)\.msgs/, accepts: holdsDramatiqMessages },
+      { name: /(?:)/, isCommon: true, jobs: 'waiting' },
+      { name: /[\da-f]{32}|.+:.+:.+:[\da-f-]{36}/, isCommon: true, accepts: isDramatiqResult },
     ],
     redeliveryMinutes: 20,
     leaseSetting: "the broker's heartbeat_timeout, with a higher maintenance_chance",
@@ -95,8 +86,14 @@ export const JOB_QUEUES: readonly JobQueue[] = [
       { name: /huey\.schedule\..+/, jobs: 'delayed' },
       { name: /huey\.leases\..+/, jobs: 'taken' },
       { name: /huey\.dlq\..+/, jobs: 'dead' },
-      { name: /huey\.(?:results|r|errors|notify|wake|lease_items)\..+/ },
+      { name: /huey\.(?:results|r|counters|c|errors|notify|wake|lease_items)\..+/ },
+      { name: /(?:\w+\.)?huey_task/, jobs: 'waiting' },
+      { name: /(?:\w+\.)?huey_schedule/, jobs: 'delayed' },
+      { name: /(?:\w+\.)?huey_(?:kv|counter)/ },
     ],
+    // An expired lease makes the job dead.
+    redeliveryMinutes: 6,
+    leaseSetting: 'lease_timeout',
   },
   {
     library: 'arq',
@@ -125,11 +122,13 @@ export const JOB_QUEUES: readonly JobQueue[] = [
   {
     library: 'Django Q',
     places: [
-      { name: /django_q_ormq/, jobs: 'delayed' },
+      // Scheduled tasks are elsewhere, so a row that stays is leased.
+      { name: /django_q_ormq/, jobs: 'taken' },
       { name: /django_q_task/, jobs: ({ success }) => (success ? undefined : 'dead') },
       { name: /django_q:.+:q/, jobs: 'waiting' },
       { name: /.*django_q:.+:cluster.*/ },
     ],
+    redeliveryMinutes: 2,
     leaseSetting: 'retry',
   },
   {
@@ -148,6 +147,31 @@ export const JOB_QUEUES: readonly JobQueue[] = [
         isCommon: true,
       },
     ],
+    redeliveryMinutes: 2,
+    leaseSetting: 'lockDuration and stalledInterval',
+  },
+  {
+    // The common names of its Redis keys must not match an application's tables, so this backend has its own row.
+    library: 'BullMQ',
+    places: [
+      {
+        name: /(?<prefix>(?:\w+\.)?)job/,
+        fields: ['queue', 'state', 'opts', 'attempts_made', 'stalled_count'],
+        jobs: byColumn('state', {
+          waiting: 'waiting',
+          delayed: 'delayed',
+          'waiting-children': 'delayed',
+          active: 'taken',
+          failed: 'dead',
+        }),
+      },
+      { name: /(?<prefix>(?:\w+\.)?)event/, fields: ['queue', 'id', 'event', 'data', 'created_at_ms'] },
+      { name: /bullmq\.\w+/ },
+      { name: /meta|metrics|job_log|rate_limit|dedup|dedup_next|scheduler/, fields: ['queue'], isCommon: true },
+      { name: /job_dependency/, fields: ['parent_queue'], isCommon: true },
+      { name: /relay_(?:node|subscription|inbox|retained)/, fields: ['ns'], isCommon: true },
+    ],
+    payload: ['queue', 'name', 'data'],
     redeliveryMinutes: 2,
     leaseSetting: 'lockDuration and stalledInterval',
   },
@@ -172,7 +196,7 @@ export const JOB_QUEUES: readonly JobQueue[] = [
       },
       { name: /graphile_worker\.\w+|\w+\._private_(?:job_queues|tasks|known_crontabs)/ },
     ],
-    payload: ['task_identifier', 'payload'],
+    payload: ['task_identifier', 'task_id', 'payload'],
   },
   {
     library: 'Sidekiq',
@@ -185,6 +209,7 @@ export const JOB_QUEUES: readonly JobQueue[] = [
         name: /queues|processes|stat:(?:processed|failed)(?::[\d-]+)?|[^:]+:\d+:[\da-f]{12}:work(?:ers)?/,
         isCommon: true,
       },
+      { name: /it-[\da-f]{24}/, isCommon: true },
       // The last is a job class with the day and the time, as in `Shop::Remind-01-14:5`.
       { name: /process_cleanup|j\|[\d|:]+|h\|.+-[\d:-]+|[A-Z]\w*(?:::\w+)*-\d\d-\d\d:\d\d?/, isCommon: true },
     ],
@@ -279,6 +304,7 @@ export const JOB_QUEUES: readonly JobQueue[] = [
           available: 'waiting',
           scheduled: 'delayed',
           retryable: 'delayed',
+          suspended: 'delayed',
           executing: 'taken',
           discarded: 'dead',
         }),
@@ -297,6 +323,7 @@ export const JOB_QUEUES: readonly JobQueue[] = [
         jobs: byLock('reserved_at'),
       },
       { name: /.*failed_jobs/, fields: ['connection', 'queue', 'payload', 'exception'], jobs: 'dead' },
+      { name: /.*job_batches/, fields: ['total_jobs', 'pending_jobs', 'failed_job_ids'] },
       { name: /.*queues:.+:reserved/, fields: ['displayName', 'maxTries'], jobs: 'taken' },
       { name: /.*queues:.+:delayed/, fields: ['displayName', 'maxTries'], jobs: 'delayed' },
       { name: /.*queues:.+/, fields: ['displayName', 'maxTries'], jobs: 'waiting' },
@@ -331,7 +358,13 @@ export const JOB_QUEUES: readonly JobQueue[] = [
     places: [
       {
         name: /(?:\w+\.)?jobrunr_jobs/,
-        jobs: byColumn('state', { ENQUEUED: 'waiting', SCHEDULED: 'delayed', PROCESSING: 'taken', FAILED: 'dead' }),
+        jobs: byColumn('state', {
+          ENQUEUED: 'waiting',
+          AWAITING: 'delayed',
+          SCHEDULED: 'delayed',
+          PROCESSING: 'taken',
+          FAILED: 'dead',
+        }),
       },
       { name: /(?:\w+\.)?jobrunr_(?:backgroundjobservers|metadata|job_counters)/ },
     ],
@@ -348,6 +381,7 @@ export const JOB_QUEUES: readonly JobQueue[] = [
       { name: /hangfire\.\w+/ },
     ],
     payload: ['invocationdata', 'arguments'],
+    redeliveryMinutes: 31,
     leaseSetting: 'InvisibilityTimeout',
   },
 ];
