@@ -37,7 +37,7 @@ export interface ReportCollector {
   /** Whether `add` needs the history of every run, as only the HTML report does. */
   needsHistories: boolean;
   add(report: Report, history: History | undefined, code?: number): void;
-  renderMarkdown(extras?: ReportExtras): string;
+  renderMarkdown(extras?: ReportExtras, maxBytes?: number): string;
   write(extras?: ReportExtras): void;
 }
 
@@ -46,8 +46,8 @@ export function createReportCollector(files: ReportFiles, isVerbose?: boolean): 
   const reports: Report[] = [];
   const codes: number[] = [];
   const failureTexts = new Map<Report, string>();
-  const toMarkdown = ({ markdown, overall }: ReportExtras = {}): string =>
-    renderMarkdown(reports.concat(overall ?? [])) + (markdown === undefined ? '' : `\n${markdown}`);
+  const toMarkdown = ({ markdown, overall }: ReportExtras = {}, maxBytes?: number): string =>
+    renderMarkdown(reports.concat(overall ?? []), markdown, maxBytes);
   return {
     reports,
     codes,

@@ -1,4 +1,4 @@
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, statSync } from 'node:fs';
 import type { Command } from 'commander';
 import { worstExitCode } from '../../app/exit-code.js';
 import {
@@ -76,7 +76,7 @@ export function openReports(flags: ReportFlags, console: CliConsole): CommandRep
       if (!isOnGithub(console)) return;
       const all = collector.reports.concat(extras?.overall ?? []);
       printGithubAnnotations(annotateReports(all, extras), flags.out, console);
-      appendStepSummary(() => collector.renderMarkdown(extras), console);
+      appendStepSummary((maxBytes) => collector.renderMarkdown(extras, maxBytes), console);
     },
     finish(extras) {
       reports.printJson(extras?.json);
@@ -87,11 +87,18 @@ export function openReports(flags: ReportFlags, console: CliConsole): CommandRep
   return reports;
 }
 
-function appendStepSummary(markdown: () => string, { env, err }: CliConsole): void {
+/** The runner drops a larger summary as a whole, including what other commands of the step have written. */
+const MAX_SUMMARY_BYTES = 2 ** 20;
+
+function appendStepSummary(markdown: (maxBytes: number) => string, { env, err }: CliConsole): void {
   const summary = env.GITHUB_STEP_SUMMARY ?? '';
   if (summary === '') return;
   try {
-    appendFileSync(summary, `${markdown()}\n`);
+    const room = MAX_SUMMARY_BYTES - (statSync(summary, { throwIfNoEntry: false })?.size ?? 0);
+    // Half is left for the step's later commands.
+    const text = `${markdown(room / 2)}\n`;
+    if (Buffer.byteLength(text) < room) appendFileSync(summary, text);
+    else err('cannot write the GitHub step summary: it has reached the limit of 1 MiB\n');
   } catch (error) {
     err(`cannot write the GitHub step summary: ${(error as Error).message}\n`);
   }

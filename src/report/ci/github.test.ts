@@ -72,3 +72,15 @@ test("keeps a user's text as text", () => {
     '::error file=a%2Cb.yaml,line=3,title=a%3A b%2C 5%25\\x1b::broken: c\\rd%0A\\x3a:error::e%0ARepeat it with: t %250A',
   ]);
 });
+
+test.each([
+  ['t run a', /…\nRepeat it with: t run a$/],
+  [`t run ${'a'.repeat(3000)}`, /…\nRepeat it with: t run a{3000}$/],
+  [`t run ${'a'.repeat(5000)}`, /…\nThe command that repeats it is too long/],
+])('a long annotation fits into 4,096 characters, and has its command whole or not at all (%#)', (command, ending) => {
+  const message = '5% of \u0007\n'.repeat(1000);
+  const line = renderGithubAnnotations([{ level: 'error', title: 't', message, command }], () => undefined);
+  const body = decodeURIComponent(line.trimEnd().split('::')[2]);
+  expect(body).toHaveLength(4096);
+  expect(body).toMatch(ending);
+});

@@ -7,6 +7,7 @@ import { findingIdOf, ruleOfFinding } from '../../../checkers/core/finding-id.js
 import { mayFollowFrom } from '../../../checkers/core/violation-order.js';
 import { maskReportText } from '../../history/output-masking.js';
 import { groupByKey } from '../../support/collections.js';
+import { truncateText } from '../../support/format-text.js';
 import { pluralize } from '../../support/pluralize.js';
 import { escapeTerminalData } from '../escape.js';
 import { deriveReportOutcome } from '../outcome.js';
@@ -44,6 +45,9 @@ interface RunProblem extends Pick<GithubAnnotation, 'level' | 'title' | 'line'> 
 
 /** GitHub displays at most this many annotations of each level per step. */
 const MAX_ANNOTATIONS = 10;
+/** The runner cuts the text of an annotation at this length, after it has undone `escapeData`. */
+const MAX_BODY_LENGTH = 4096;
+const MIN_MESSAGE_LENGTH = 100;
 
 /** Returns the annotations of the reports that are neither as expected nor excused. Those of rules come first. */
 export function annotateReports(reports: readonly Report[], suite: SuiteFindings = {}): GithubAnnotation[] {
@@ -151,16 +155,28 @@ export function renderGithubAnnotations(
     const properties = Object.entries({ file: path, line: path && line, title: maskReportText(title) })
       .filter(([, value]) => value !== undefined)
       .map(([name, value]) => `${name}=${escapeProperty(String(value))}`);
-    return `::${level} ${properties.join(',')}::${escapeData(`${maskReportText(message)}\nRepeat it with: ${command}`)}\n`;
+    return `::${level} ${properties.join(',')}::${escapeData(formatBody(message, command))}\n`;
   });
   return commands.join('');
 }
 
-/** Applies the escaping that GitHub's workflow commands require, after making control characters printable. */
+/** Shortens the message, so that the runner does not cut the command. Part of a command could do something else than the whole. */
+function formatBody(message: string, command: string): string {
+  const repeat = toPrintable(`\nRepeat it with: ${command}`);
+  const fits = repeat.length <= MAX_BODY_LENGTH - MIN_MESSAGE_LENGTH;
+  const ending = fits ? repeat : '\nThe command that repeats it is too long to show here. See the log.';
+  return truncateText(toPrintable(maskReportText(message)), MAX_BODY_LENGTH - ending.length) + ending;
+}
+
+function toPrintable(text: string): string {
+  return text.split('\n').map(escapeTerminalData).join('\n');
+}
+
+/** Applies the escaping that GitHub's workflow commands require to a printable text. */
 function escapeData(text: string): string {
-  return text.replaceAll('%', '%25').split('\n').map(escapeTerminalData).join('%0A');
+  return text.replaceAll('%', '%25').replaceAll('\n', '%0A');
 }
 
 function escapeProperty(text: string): string {
-  return escapeData(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
+  return escapeData(toPrintable(text)).replaceAll(':', '%3A').replaceAll(',', '%2C');
 }

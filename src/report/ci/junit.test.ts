@@ -88,3 +88,9 @@ test('gives two runs of one scenario distinct suites with their own times', () =
   expect(twice).toContain('<testsuite name="contention (2)" ');
   expect(twice).toContain('<testcase classname="contention" name="expectation" time="1.250">');
 });
+
+test('a class name has no dot, at which Jenkins would split it, and stays unique', () => {
+  const xml = renderJunit(['a.edn', 'a_edn'].map((scenario) => ({ ...sampleReport('x'), scenario })));
+  expect([...new Set(xml.match(/(?<=classname=")[^"]*/g))]).toEqual(['a_edn', 'a_edn (2)']);
+  expect(xml).toContain('<testsuite name="a.edn"');
+});

@@ -2,6 +2,7 @@ import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
+import { maskReportText } from '../../history/output-masking.js';
 import { pluralize } from '../../support/pluralize.js';
 import { escapeXml, escapeXmlData } from '../escape.js';
 import { deriveReportOutcome } from '../outcome.js';
@@ -49,8 +50,8 @@ export function renderJunit(
   const names = new Map<string, number>();
   const suites = reports.map((report) => {
     const name = reportTitle(report);
-    const nth = (names.get(name) ?? 0) + 1;
-    names.set(name, nth);
+    const nth = (names.get(toClassName(name)) ?? 0) + 1;
+    names.set(toClassName(name), nth);
     // GitLab drops test cases with duplicate names.
     return renderSuite(report, nth === 1 ? name : `${name} (${nth})`, { textOf, isExcused });
   });
@@ -183,9 +184,14 @@ interface TestCase {
   children: string[];
 }
 
+/** Jenkins takes what precedes the last dot for a package, so it would call `a.edn` just `edn`. A secret must be masked while it is whole. */
+function toClassName(suiteName: string): string {
+  return maskReportText(suiteName).replaceAll('.', '_');
+}
+
 /** `time` is the run's duration for the `expectation` case, and zero for the others. */
 function renderTestCase(suiteName: string, { name, children }: TestCase, time: string): string {
-  const open = `    <testcase classname="${escapeXml(suiteName)}" name="${escapeXmlData(name)}" time="${time}"`;
+  const open = `    <testcase classname="${escapeXml(toClassName(suiteName))}" name="${escapeXmlData(name)}" time="${time}"`;
   if (children.length === 0) return `${open}/>`;
   return [`${open}>`, ...children.map((child) => `      ${child}`), '    </testcase>'].join('\n');
 }

@@ -39,8 +39,10 @@ test('shows an unmet expectation, even if every check passed', () => {
 
 test('renders Markdown and escapes markup in cells', () => {
   const [heading, , row] = renderMarkdown([{ ...FAILED, scenario: '<b>|@all' }]).split('\n');
-  expect(heading).toBe('| name | verdict | rule | sentence | line |');
-  expect(row).toBe('| &#60;b&#62;&#124;`@all` | fail | mutual-exclusion/safety | anna &#40;and 1 more&#41; | 3 |');
+  expect(heading).toBe('| name | verdict | rule | sentence | line | seed |');
+  expect(row).toBe(
+    `| &#60;b&#62;&#124;\`@all\` | fail | mutual-exclusion/safety | anna &#40;and 1 more&#41; | 3 | ${FAILED.seed} |`,
+  );
 });
 
 test.each([
@@ -55,4 +57,17 @@ test.each([
 test('escapes control characters in CSV', () => {
   const report = { ...UNREADABLE, scenario: ' =1\u001b[2J\0', broken: 'a\rb\u009b' };
   expect(renderCsv([report])).toContain("\r\n' =1\\x1b[2J\\x00,unreadable,,a\\rb\\u009b,\r\n");
+});
+
+test('Markdown keeps to its size, and leaves out expected results first', () => {
+  const passed = Array.from({ length: 500 }, (_, seed) => ({ ...PASSED, scenario: 'ü'.repeat(30), seed }));
+  const text = renderMarkdown(
+    [...passed, { ...FAILED, asExpected: false, seed: 777 }],
+    '- a requirement\n'.repeat(500),
+    5000,
+  );
+  expect(Buffer.byteLength(text)).toBeLessThanOrEqual(5000);
+  expect(text).toMatch(
+    /\| 0 \|\n.*\| 1 \|\n.*\| 777 \|\n\nNot shown .*: 4\d\d rows, 0 not as expected\.\n\n- a req.*The rest is not/s,
+  );
 });

@@ -1,8 +1,9 @@
 import { createRequire } from 'node:module';
 import { maskReportText } from '../../history/output-masking.js';
+import { pluralize } from '../../support/pluralize.js';
 import { escapeTerminalData } from '../escape.js';
 import { deriveReportOutcome, type ReportOutcome } from '../outcome.js';
-import { mergeSections, type Report, reportTitle } from '../report.js';
+import { formatSeedSuffix, mergeSections, type Report, reportTitle } from '../report.js';
 import { countViolations, numberViolations } from '../violations.js';
 import type { SkippedSuite } from './junit.js';
 
@@ -54,12 +55,47 @@ function escapeCsvCell(text: string): string {
   return /^\s*[=+\-@]/.test(printable) ? `'${printable}` : printable;
 }
 
-/** Renders a Markdown table for a pull request comment or a build summary. */
-export function renderMarkdown(reports: readonly Report[]): string {
-  const rows = reports
-    .map(toTableRow)
-    .map((row) => `| ${COLUMNS.map((column) => escapeMarkdown(row[column])).join(' | ')} |`);
-  return `${[`| ${COLUMNS.join(' | ')} |`, `|${' --- |'.repeat(COLUMNS.length)}`, ...rows].join('\n')}\n`;
+const MARKDOWN_COLUMNS = [...COLUMNS, 'seed'] as const;
+/** The room for the sentences that say what was left out. */
+const OMISSION_BYTES = 200;
+
+/**
+ * Renders a Markdown table for a pull request comment or a build summary, followed by `footer`. If the text would exceed `maxBytes`,
+ * the rows of unexpected results are the last to be left out.
+ */
+export function renderMarkdown(reports: readonly Report[], footer?: string, maxBytes = Infinity): string {
+  const formatRow = (cells: readonly string[]) => `| ${cells.join(' | ')} |\n`;
+  const heading = formatRow(MARKDOWN_COLUMNS) + formatRow(MARKDOWN_COLUMNS.map(() => '---'));
+  const rows = reports.map((report) => {
+    const row = { ...toTableRow(report), seed: formatSeedSuffix(report) === '' ? '' : String(report.seed) };
+    return { report, text: formatRow(MARKDOWN_COLUMNS.map((column) => escapeMarkdown(row[column]))) };
+  });
+  const room = maxBytes - Buffer.byteLength(heading) - OMISSION_BYTES;
+  const footerLines = footer === undefined ? [] : `\n${footer}`.split(/(?<=\n)/);
+  const shownFooter = footerLines.slice(0, countFitting(footerLines, room / 2)).join('');
+  const byUrgency = rows.toSorted((a, b) => Number(a.report.asExpected) - Number(b.report.asExpected));
+  const count = countFitting(
+    byUrgency.map(({ text }) => text),
+    room - Buffer.byteLength(shownFooter),
+  );
+  const omitted = new Set(byUrgency.slice(count));
+  const unexpected = [...omitted].filter(({ report }) => !report.asExpected).length;
+  return [
+    heading,
+    ...rows.flatMap((row) => (omitted.has(row) ? [] : row.text)),
+    omitted.size === 0
+      ? ''
+      : `\nNot shown for lack of space: ${pluralize(omitted.size, 'row')}, ${unexpected} not as expected.\n`,
+    shownFooter,
+    shownFooter === footerLines.join('') ? '' : '\nThe rest is not shown for lack of space.\n',
+  ].join('');
+}
+
+/** Returns how many of the first lines fit. */
+function countFitting(lines: readonly string[], maxBytes: number): number {
+  let bytes = 0;
+  const excess = lines.findIndex((line) => (bytes += Buffer.byteLength(line)) > maxBytes);
+  return excess < 0 ? lines.length : excess;
 }
 
 /** A run of the characters that occur in addresses, none of which is special in a code span, or any other character. */
