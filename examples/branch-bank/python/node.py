@@ -56,7 +56,7 @@ class Node(link.Node):
                 self.init(body['node_ids'], body['config'])
             self.reply(src, body, type='init_ok')
         elif kind == 'dump':
-            accounts = [] if 'after' in body else [{'version': self.writes.total(), **self.account()}]
+            accounts = [] if 'after' in body else [{'version': sum(self.writes.values()), **self.account()}]
             self.reply(src, body, type='dump_ok', accounts=accounts, more=False)
         elif kind == 'outcome':
             self.reply(src, body, type='outcome_ok', tx=body['tx'], outcome=self.find_outcome(body['tx']))

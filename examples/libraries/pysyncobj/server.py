@@ -55,10 +55,10 @@ class Client(socketserver.StreamRequestHandler):
 
 def exit_on_error(failure):
     """Without the library's thread, the process would live on and do nothing."""
-    threading.__excepthook__(failure)
+    print_error(failure)
     os._exit(1)
 
-threading.excepthook = exit_on_error
+print_error, threading.excepthook = threading.excepthook, exit_on_error
 store = Store()
 raft = SyncObj(me, peers.split(','), SyncObjConf(**json.load(open('conf.json'))), consumers=[store])
 raft.addOnTickCallback(report_state)
