@@ -48,6 +48,7 @@ test('a budget of CPU time lasts longer on a loaded machine', () => {
 
 test('falls back to real time if processes cannot be inspected', () => {
   expect(detect(() => undefined)).toEqual([30, 'ran for 30 s']);
+  expect(detect(() => undefined, true)).toEqual([120, 'ran for 120 s']);
 });
 
 (process.platform === 'linux' ? test : test.skip)('a process that waits for a busy child is not asleep', async () => {

@@ -28,6 +28,7 @@ export function createHangDetector(
   sample: () => GroupSample | undefined,
 ): () => string | undefined {
   const busyLimitMs = isStarting ? STARTUP_FACTOR * limitMs : limitMs;
+  const unsampledLimitMs = Math.max(UNSAMPLED_FACTOR * limitMs, busyLimitMs);
   let previous: GroupSample | undefined;
   let busyMs = 0;
   let asleepMs = 0;
@@ -40,7 +41,7 @@ export function createHangDetector(
     previous = current;
     if (busyMs >= busyLimitMs) return `computed for ${busyLimitMs / 1000} s`;
     if (asleepMs >= limitMs) return `was blocked for ${limitMs / 1000} s of real time`;
-    if (unsampledMs >= UNSAMPLED_FACTOR * limitMs) return `ran for ${(UNSAMPLED_FACTOR * limitMs) / 1000} s`;
+    if (unsampledMs >= unsampledLimitMs) return `ran for ${unsampledLimitMs / 1000} s`;
     return undefined;
   };
 }

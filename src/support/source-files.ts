@@ -30,7 +30,10 @@ export function kindOfPath(path: string): 'file' | 'folder' | undefined {
 export function findSources(main: string, tsconfig?: string, skipped: readonly string[] = []): SourceFiles {
   // Python and Node.js resolve imports from the target of a symbolic link.
   const file = realpathSync(main);
-  return followImports([[basename(main), file]], dirname(file), tsconfig, skipped);
+  // Names are relative to that target, so the configuration's folder must be a real path too.
+  const config =
+    tsconfig && kindOfPath(tsconfig) ? join(realpathSync(dirname(tsconfig)), basename(tsconfig)) : tsconfig;
+  return followImports([[basename(main), file]], dirname(file), config, skipped);
 }
 
 /** Returns the local files that `python -m NAME` runs. */

@@ -245,6 +245,7 @@ export const TOP_LEVEL = [
   '.clang-format',
   '.clang-tidy',
   '.github',
+  '.gitattributes',
   '.gitignore',
   '.python-version',
   'CHANGELOG.md',

@@ -1,4 +1,3 @@
-import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Argument, type Command, type Option } from 'commander';
 import { CHECKERS } from '../../../checkers/registry.js';
@@ -8,6 +7,7 @@ import { SYSTEMS } from '../../banks/registry.js';
 import { NIL_READS } from '../../history/logs/options.js';
 import { LOG_FORMATS } from '../../history/logs/read-log.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
+import { listVisiblePaths } from '../../support/visible-files.js';
 import type { AddCommand } from '../command.js';
 import { COMPLETION_SCRIPTS, type CompletionCommand } from '../output/completion-scripts.js';
 
@@ -40,7 +40,7 @@ const KNOWN_VALUES: Readonly<Record<string, () => string[]>> = {
   'nil-reads': () => [...NIL_READS],
   format: () => Object.keys(LOG_FORMATS),
   scenario: () =>
-    readdirSync(join(PACKAGE_ROOT, 'scenarios'), { recursive: true, encoding: 'utf8' })
+    listVisiblePaths(join(PACKAGE_ROOT, 'scenarios'))
       .filter((path) => !path.startsWith('harness'))
       .map((path) => path.replace('.yaml', ''))
       .sort(),

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { Argument } from 'commander';
 import type { Checker } from '../../../checkers/core/checker.js';
@@ -22,6 +22,7 @@ import { isSystemPath } from '../../scenario/system-file/load.js';
 import { alignColumns } from '../../support/display-width.js';
 import { truncateText } from '../../support/format-text.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
+import { listVisiblePaths } from '../../support/visible-files.js';
 import type { AddCommand } from '../command.js';
 import { setExtensibleAction } from '../command-extension.js';
 import { type CliConsole, layoutFor } from '../console.js';
@@ -210,10 +211,10 @@ function formatMutantDiff(system: System, name: string, layout: TextLayout): str
 /** Lists the bundled scenarios, or those of a user's system: the path, relative to the current directory, and the title. An edge scenario has a name instead. */
 function listScenarios(own?: System): string[][] {
   const folder = join(PACKAGE_ROOT, 'scenarios');
-  const bundled = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.yaml'));
+  const bundled = listVisiblePaths(folder).filter((file) => file.endsWith('.yaml'));
   const files =
     own === undefined
-      ? bundled.sort().map((file) => join(folder, file))
+      ? bundled.map((file) => join(folder, file))
       : [...inheritedScenarioFiles(own), ...scenarioFilesOf(own)];
   const written = files.map((file) => {
     const path = relative(process.cwd(), file);

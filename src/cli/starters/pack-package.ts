@@ -28,7 +28,9 @@ export function packPackage(): Buffer {
   try {
     for (const file of files) cpSync(join(PACKAGE_ROOT, file), join(staged, 'package', file));
     writeFileSync(join(staged, 'package', 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
-    const tar = spawnSync('tar', ['-czf', TARBALL_NAME, 'package'], { cwd: staged, encoding: 'utf8' });
+    // Otherwise the tar of macOS adds a file ._NAME for each file with extended attributes.
+    const env = { ...process.env, COPYFILE_DISABLE: '1' };
+    const tar = spawnSync('tar', ['-czf', TARBALL_NAME, 'package'], { cwd: staged, env, encoding: 'utf8' });
     if (tar.status !== 0)
       throw new UsageError(
         `cannot pack Touchstone for the project, which needs tar and gzip: ${tar.error?.message ?? tar.stderr.trim()}`,

@@ -1,3 +1,4 @@
+import { existsSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { Jiti } from 'jiti';
 import { importNatively } from '../import-file.js';
@@ -20,16 +21,21 @@ export function requireModuleFile(path: string): Exports {
     // Jest and older releases of Node.js cannot require an ES module.
     if (Object(error).code !== 'ERR_REQUIRE_ESM') throw error;
   }
-  return createLoader(path)(path);
+  return createLoader(followLinks(path))(followLinks(path));
 }
 
 export async function importModuleFile(path: string): Promise<Exports> {
-  return isTypeScriptFile(path) ? createLoader(path).import(path) : importNatively(path);
+  return isTypeScriptFile(path) ? createLoader(followLinks(path)).import(followLinks(path)) : importNatively(path);
 }
 
 /** Returns the default export, or else the named ones. A CommonJS module compiled from TypeScript has it one level deeper. */
 export function mainExportOf(module: Exports): unknown {
   return module?.default?.default ?? module?.default ?? module;
+}
+
+/** Node.js knows a module by its real path, but jiti takes the first one as it is given. */
+function followLinks(path: string): string {
+  return existsSync(path) ? realpathSync(path) : path;
 }
 
 /** jiti keeps every statement on its line, so stack traces need no source map. */

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { ruleOfFinding } from '../../../../checkers/core/finding-id.js';
@@ -12,6 +12,7 @@ import type { PlannedNode, Scenario } from '../../../scenario/scenario.js';
 import { ScenarioError } from '../../../scenario/scenario-error.js';
 import { isDrivenBySection } from '../../../scenario/section.js';
 import { formatScenarioYaml, type ScenarioFields } from '../../../scenario/yaml/writer.js';
+import { listVisiblePaths } from '../../../support/visible-files.js';
 import { writeNewFile } from '../../../support/write-new-file.js';
 import { nodesToDocument } from '../shrink/candidate.js';
 import { slugOfFinding, wrapComment } from '../shrink/scenario-file.js';
@@ -46,9 +47,8 @@ export function openKeptFailures(searched: Scenario, folder: string): (Scenario 
         JSON.stringify('command' in run ? relativizeCommandPaths(run.command, folder) : run),
       ),
     );
-  return (existsSync(folder) ? readdirSync(folder, { recursive: true, encoding: 'utf8' }) : [])
+  return (existsSync(folder) ? listVisiblePaths(folder) : [])
     .filter((name) => /\.ya?ml$/.test(name))
-    .sort()
     .flatMap((name): ReturnType<typeof openKeptFailures> => {
       const file = join(folder, name);
       try {

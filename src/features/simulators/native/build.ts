@@ -1,11 +1,12 @@
 import { spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { release } from 'node:os';
 import { join, resolve } from 'node:path';
 import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
 import { withActivity } from '../../../support/activity.js';
 import { locateExecutable } from '../../../support/executable-check.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
+import { listVisiblePaths } from '../../../support/visible-files.js';
 import { findCachedFolder } from './cache.js';
 
 const SOURCES = join(PACKAGE_ROOT, 'links', 'native');
@@ -52,10 +53,8 @@ function ensurePlatformSupported(): void {
 }
 
 function readSources(): string[][] {
-  const names = readdirSync(SOURCES, { recursive: true, encoding: 'utf8' }).filter((name) =>
-    /\.(?!md$)\w+$/.test(name),
-  );
-  return names.sort().map((name) => [name, readFileSync(join(SOURCES, name), 'utf8')]);
+  const names = listVisiblePaths(SOURCES).filter((name) => /\.(?!md$)\w+$/.test(name));
+  return names.map((name) => [name, readFileSync(join(SOURCES, name), 'utf8')]);
 }
 
 function compilerCommand(): string[] {
