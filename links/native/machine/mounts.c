@@ -50,7 +50,6 @@ static bool copy_file(int folder, const char *name, const char *path, const stru
 static void mount_private_copy(int lower, const char *path);
 
 // Other processes of the host may remove an entry at any time, so none of this has to succeed.
-// NOLINTNEXTLINE(misc-no-recursion): the depth is that of the host's mounts.
 static void copy_entry(int folder, const char *name, const char *parent) {
   char path[PATH_MAX];
   struct stat status;
@@ -71,7 +70,6 @@ static void copy_entry(int folder, const char *name, const char *parent) {
 
 // Mounts an overlay of `lower`. The kernel refuses that for a folder with a mount below it, as it refuses a plain bind mount,
 // so such a folder is rebuilt entry by entry. Any other that has no overlay stays read-only, and a program that writes there is
-// refused. NOLINTNEXTLINE(misc-no-recursion)
 static void mount_private_copy(int lower, const char *path) {
   static int count;
   char upper[64];
