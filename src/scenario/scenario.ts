@@ -118,6 +118,8 @@ export interface ScenarioWorkload {
   redirect?: boolean;
   /** Whether the generators of operations learn from the results of earlier ones. */
   adaptive?: boolean;
+  /** After this many updates with an unknown outcome, clients only read. They send fewer updates on the way there. */
+  maxInDoubt?: number;
   /** Reshards while the clients keep running: `after` ns from the end of the warm-up, or after that many operations. */
   reshard?: ReshardRequest & { at: { after: number } | { operations: number } };
 }

@@ -76,6 +76,7 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
   const { reads } = splitMix(mix, operations);
   const readerMix = reads.length > 0 ? Object.fromEntries(reads.map((name) => [name, mix[name]!])) : mix;
   const mayOverwrite = createKeyOwners(workload);
+  const doubts = createDoubtBudget(workload, reads);
 
   function generate(
     client: string,
@@ -94,7 +95,8 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
     const drawArgument = period?.contend ? shareDraws(draw, seed, period.from) : draw;
     // Draws are keyed, so a transfer that samples its pair gets this node as the sender.
     const at = nodeSampler?.pair(drawArgument)[0] ?? pickNode(nodes);
-    const name = target?.name ?? pickWeighted(draw('mix'), clientIndex < (period?.readers ?? 0) ? readerMix : mix);
+    const isReader = clientIndex < (period?.readers ?? 0) || doubts.sparesUpdate(draw);
+    const name = target?.name ?? pickWeighted(draw('mix'), isReader ? readerMix : mix);
     const operation = operations[name]!;
     const generation = {
       ...{ at, client, clientIndex, indefinite: indefinite.get(client) ?? 0, ordinal: generated++ },
@@ -157,6 +159,7 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
       if (kind === 'ok') servers.set(name, at);
       if (kind === 'ok' && result.ok !== false) served.add(`${at} ${name}`);
       if (kind === 'info') indefinite.set(client, (indefinite.get(client) ?? 0) + 1);
+      doubts.observe(name, kind);
       if (route !== 'sticky') return;
       const contacted = [at, ...Object.keys(operation.contacts ?? {}).map((contact) => args[contact])];
       for (const cluster of new Set(accountsInArguments(operation, args).map(placement.of(client).holders))) {
@@ -166,6 +169,18 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
         const fallback = kind === 'info' ? nodeAfter(contact, cluster) : contact;
         contacts.setContact(cluster, repliers.findLast((node) => cluster.includes(node)) ?? fallback);
       }
+    },
+  };
+}
+
+/** Spreads `maxInDoubt` over the run: the more of it is used up, the more operations are reads. */
+function createDoubtBudget({ maxInDoubt }: ScenarioWorkload, reads: readonly string[]) {
+  let inDoubt = 0;
+  return {
+    sparesUpdate: (draw: (purpose: string) => number) =>
+      maxInDoubt !== undefined && draw('doubt') < inDoubt / maxInDoubt,
+    observe(name: string, kind: OperationCompletion['kind']): void {
+      if (kind === 'info' && !reads.includes(name)) inDoubt++;
     },
   };
 }

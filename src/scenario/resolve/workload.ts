@@ -18,7 +18,17 @@ interface WorkloadFields
   extends Partial<
     Pick<
       ScenarioWorkload,
-      'clients' | 'operations' | 'rate' | 'pace' | 'mix' | 'amount' | 'route' | 'calm' | 'redirect' | 'adaptive'
+      | 'clients'
+      | 'operations'
+      | 'rate'
+      | 'pace'
+      | 'mix'
+      | 'amount'
+      | 'route'
+      | 'calm'
+      | 'redirect'
+      | 'adaptive'
+      | 'maxInDoubt'
     >
   > {
   duration?: string;
@@ -104,6 +114,7 @@ export function resolveWorkload(
     ...(raw.periods && { periods: resolvePeriods(document, raw.periods) }),
     ...(raw.redirect && { redirect: true }),
     ...(raw.adaptive && { adaptive: true }),
+    ...(raw.maxInDoubt && { maxInDoubt: raw.maxInDoubt }),
     ...(raw.calm && { calm: raw.calm }),
     ...resolveSingleWriterKeys(document, raw, system),
   };

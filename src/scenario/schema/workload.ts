@@ -192,6 +192,12 @@ export function workloadSchema(operations: string[] | undefined): GrammarSchema 
         type: 'boolean',
         default: false,
       },
+      maxInDoubt: {
+        description:
+          'Reads take the place of more and more updates as updates end with an unknown outcome, and of all after this many. Each such update makes a check without evidence harder.',
+        type: 'integer',
+        minimum: 1,
+      },
       adaptive: {
         description:
           'Chooses arguments from the results of earlier operations, so that more updates take effect. Only lin-kv makes use of it.',

@@ -80,7 +80,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   [
     'scenario.workload',
     'setting',
-    'duration episodes warmup pace keys singleWriterKeys amount think route redirect adaptive',
+    'duration episodes warmup pace keys singleWriterKeys amount think route redirect adaptive maxInDoubt',
   ],
   ['scenario.workload.keys', 'setting', 'zipf hotspot clustered'],
   ['scenario.workload.keys.hotspot', 'setting', 'accounts accesses'],

@@ -74,6 +74,19 @@ test('a short scenario need not exercise every check, but the suite must', async
   expect((await conform(join(own, 'system.yaml'), '--seeds', '1')).code).toBe(3);
 });
 
+describe('a ledger without evidence, which reads one account at a time', () => {
+  const ledger = join(folder, 'forwarding-ledger.yaml');
+
+  test('passes, because the search leaves few payments in doubt', async () => {
+    expect(await conform(ledger)).toEqual({ code: 0, failed: [] });
+  });
+
+  test('fails if it books a negative amount', async () => {
+    const node = ['--node', `node ${join(folder, 'forwarding-ledger.mjs')} any-sign`];
+    expect((await conform(ledger, ...node, '--only', 'reference-edge-invalid-moves')).code).toBe(1);
+  });
+});
+
 describe('the example ledger', () => {
   const ledger = join(folder, 'ledger.yaml');
   const example = join(PACKAGE_ROOT, 'examples', 'ledger');

@@ -36,12 +36,27 @@ export function drawWorkload(draw: Draws, pilot: Scenario, setup: SearchSetup, p
     think: thinkTimeFor((clients * scale) / operations),
     mix: Object.fromEntries(Object.entries(weights).map(([name, weight]) => [name, weight * draw.pick([1, 1, 3])])),
     ...(setup.amount && { amount: setup.amount }),
+    ...(hasAmbiguousAmounts(pilot, setup, profile) && { maxInDoubt: MAX_IN_DOUBT }),
     route: (setup.anyNode && draw.chance(0.8)) || mustMove ? 'any' : 'own',
     ...(redirect && { redirect }),
     ...(profile.shape.load.isAdaptive && canLearn(pilot) && { adaptive: true }),
     calm: hasFinalRead(pilot) && draw.chance(READ_ONLY_CALM_SHARE) ? 'reads' : 'all',
   };
 }
+
+/**
+ * The checks of a ledger without evidence must find out which transfers in doubt took effect. If many subsets have the same sum,
+ * as with the small default amounts, that work grows exponentially.
+ */
+function hasAmbiguousAmounts(
+  { definition: { spec } }: Scenario,
+  setup: SearchSetup,
+  { shape }: SystemProfile,
+): boolean {
+  return spec.totals !== undefined && setup.amount === undefined && shape.subject === 'nodes';
+}
+
+const MAX_IN_DOUBT = 16;
 
 function canLearn({ definition }: Scenario): boolean {
   return Object.values(definition.operations).some(({ learn }) => learn !== undefined);
