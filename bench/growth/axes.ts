@@ -3,7 +3,7 @@
 export interface BankProfile {
   /** A mutant that fails throughout a run without faults, so that a longer run has more violations. */
   mutant: string;
-  /** As many as take about half a CPU second to run at ten times the size. */
+  /** The smaller size along that axis. Ten times as many take a few CPU seconds. */
   operations: number;
   /** The usual number of nodes, and the smaller size along that axis. */
   nodes: [usual: number, few: number];
