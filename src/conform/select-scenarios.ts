@@ -148,14 +148,16 @@ function ensureMatches(
   if (unsharedTitles.some((name) => hasInTitle({ name }, text)))
     throw refuse('matches only pairs that are not compared, because they have no table or key in common.');
   const requirements = scenarios.slice(0, 1).flatMap(({ definition }) => requirementsOf(definition));
-  const { whyUntested } = requirements.find(({ name }) => name === text) ?? {};
-  if (whyUntested !== undefined) throw refuse(`is a requirement that no scenario tests: ${whyUntested}.`);
+  const requirement = requirements.find(({ name }) => name === text);
+  if (requirement !== undefined)
+    throw refuse(
+      `is a requirement that no scenario tests: ${requirement.whyUntested ?? 'none names it or checks its rules'}.`,
+    );
   const meant = didYouMean(
     text,
     requirements.map(({ name }) => name),
   );
-  if (meant !== undefined && meant !== text)
-    throw refuse(`is in no scenario's title. Did you mean the requirement ${meant}?`);
+  if (meant !== undefined) throw refuse(`is in no scenario's title. Did you mean the requirement ${meant}?`);
   const titles = listNearTitles(text, scenarios).map((title) => `\n  ${title}`);
   throw refuse(`is in no scenario's title. The nearest titles are:${titles.join('')}`);
 }

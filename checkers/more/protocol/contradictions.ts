@@ -1,6 +1,10 @@
 import { formatAccount } from '../../../src/history/account-names.js';
 import { isDefiniteError } from '../../../src/history/error-codes.js';
 import type { History } from '../../../src/history/history.js';
+import { operationMeaningOf } from '../../../src/history/meaning.js';
+import { traitsOf } from '../../../src/history/traits.js';
+import { isUpdateIn } from '../../../src/history/updates.js';
+import { isRefusedResult } from '../../analysis/classify-reply.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
 import { formatIncarnation } from '../../analysis/incarnations.js';
 import { clientOperationsOf } from '../../analysis/operations.js';
@@ -27,7 +31,7 @@ export function checkContradictoryReplies(findings: FindingsBuilder): void {
     const before = first.get(request) ?? row;
     if (before < 0) continue;
     const [firstFacts, secondFacts] = [before, row].map((reply) =>
-      before === row ? undefined : factsIn(history, history.body(reply)),
+      before === row ? undefined : factsIn(history, history.body(reply), isPlainUpdate(history, operationOf[row])),
     );
     if (!firstFacts?.size) first.set(request, row);
     const subject =
@@ -57,12 +61,26 @@ export function checkContradictoryReplies(findings: FindingsBuilder): void {
   }
 }
 
+/**
+ * Whether a reply that is no error shows that an operation took effect, although it has no `result`. That holds for the updates of a
+ * user's system. But a node that need not tolerate duplicates may take a second copy for another request.
+ */
+function isPlainUpdate(history: History, operation: number): boolean {
+  const { spec } = history.header;
+  const { hasOwnOperations, hasStrictEnvelopes, recordsTestedProcesses } = traitsOf(spec);
+  if (operation < 0 || !hasOwnOperations || !hasStrictEnvelopes || !recordsTestedProcesses) return false;
+  const request = clientOperationsOf(history).args(operation);
+  const hasResults = operationMeaningOf(spec, String(request.do))?.results !== undefined;
+  return spec.tolerates.duplication && !hasResults && isUpdateIn(spec, request);
+}
+
 /** Returns the definite facts in a reply, keyed by subject: the request, a transaction, or a version of an account. */
-function factsIn(history: History, body: Body): Map<string, string> {
+function factsIn(history: History, body: Body, isUpdate: boolean): Map<string, string> {
   const { type, code, result, outcome, tx, accounts = [body] } = body;
   const facts = new Map<string, string>();
   if (type === 'error' && isDefiniteError(code)) facts.set('the request', 'had no effect');
   if (result === 'applied' || result === 'refused') facts.set('the request', `was ${result}`);
+  else if (isUpdate && type !== 'error' && !isRefusedResult(body)) facts.set('the request', 'was applied');
   if (outcome === 'applied' || outcome === 'never')
     facts.set(String(tx), outcome === 'never' ? 'was never applied' : 'was applied');
   for (const entry of Array.isArray(accounts) ? accounts : []) {
@@ -74,7 +92,7 @@ function factsIn(history: History, body: Body): Map<string, string> {
   return facts;
 }
 
-function formatReply({ type, code, text, result, balance }: Body): string {
+function formatReply({ type, code, text, result = 'accepted', balance }: Body): string {
   if (type === 'error') return `that it had no effect (error ${code}${typeof text === 'string' ? `: ${text}` : ''})`;
   if (result === 'read') return `that the balance is ${balance}`;
   return `that it was ${result}${typeof balance === 'number' ? ` (balance ${balance})` : ''}`;

@@ -28,6 +28,8 @@ interface OperationBase {
   feature?: string;
   /** Whether the operation changes nothing that a check reads. By default, its name decides. */
   readOnly?: boolean;
+  /** The arguments besides `tx` that hold the transaction ID, unless a step gives them. */
+  txArguments?: readonly string[];
   /** Set if it has a `tx` only because its meaning supplies one. Its nodes may know nothing of that. */
   hasImpliedTx?: boolean;
   /** The type of the request, if that is fixed and differs from the operation's name. */

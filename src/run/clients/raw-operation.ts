@@ -1,4 +1,4 @@
-import { isHarnessRead } from '../../history/raw-requests.js';
+import { isHarnessRead, RAW_BODY_FIELD } from '../../history/raw-requests.js';
 import type { Body } from '../../hosts/node-api/message.js';
 import type { SingleRequestOperation } from './operation.js';
 
@@ -8,7 +8,8 @@ export function createRawOperation(body: Body): SingleRequestOperation {
     says: 'send a request as it is written',
     arguments: {},
     draw: () => ({}),
-    request: () => body,
+    // References in the body are filled in as in any arguments.
+    request: (args) => args[RAW_BODY_FIELD] as Body,
     outcome: () => (isHarnessRead(body) ? { result: {} } : undefined),
   };
 }

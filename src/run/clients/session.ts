@@ -135,7 +135,12 @@ export function createSession(client: string, timeout: number, ports: SessionPor
     const coroutine = startCoroutine(operation, args, context);
     const first = coroutine.next();
     const tx = first.done ? undefined : firstTransactionId(first.value, operation);
-    const invocation = { do: name, at, ...args, ...(tx === undefined ? {} : { tx }) };
+    const invocation = {
+      do: name,
+      at,
+      ...fillTxArguments(operation, args, context.tx),
+      ...(tx === undefined ? {} : { tx }),
+    };
     const body = invokeEventBody(invocation, request);
     const invoke = ports.record({ v: 'client', k: 'invoke', node: client, life: incarnation, op, tx, body });
     const timer = ports.schedule(ports.now() + (request.timeout ?? timeout), () => {
@@ -333,6 +338,15 @@ function createRunningProgram(coroutine: OperationCoroutine, ports: ProgramPorts
       timer?.cancel();
     },
   };
+}
+
+/** A user's rules read these arguments under their own names. */
+function fillTxArguments(
+  { txArguments }: ClientOperation,
+  args: Record<string, unknown>,
+  tx: string,
+): Record<string, unknown> {
+  return txArguments === undefined ? args : { ...Object.fromEntries(txArguments.map((name) => [name, tx])), ...args };
 }
 
 /** Creates the coroutine for either kind of operation. */

@@ -90,6 +90,15 @@ test('an operation follows those whose results it needs, and each scenario is va
   expect(scenarios.filter(({ source }) => authorOf({ scenario: source }) === 'user')).toEqual([]);
 });
 
+test('a request with references gets its flaws too, and keeps the other references', () => {
+  const cancel = { args: { id: { from: 'book.id' }, version: { from: 'book.version' } } };
+  const mark = '<span id="v" class="must" data-edges="invalid:version=zero">No version is 0.</span>';
+  const system = openSystem({ operations: { book: null, cancel }, checks: ['invariants'] }, mark);
+  expect(listRawRequests(system, 'reference-edge-invalid')).toMatchObject([
+    { raw: { id: { from: 'book.id' }, version: 0 } },
+  ]);
+});
+
 test('a system without a safety check has none', () => {
   expect(namesOf(openSystem({ operations: LEASES.operations }))).toEqual([]);
 });

@@ -8,6 +8,7 @@
 import { FLAWS, type Flaw } from '../../banks/system/edge-kinds.js';
 import { ERROR_CODES } from '../../history/error-codes.js';
 import { isMoneyOperation, meaningOf } from '../../history/meaning.js';
+import { readReference, sourceOfReference } from '../../history/references.js';
 import { readFieldPath, withFieldPath } from '../../history/rename.js';
 import type { Requirement } from '../../history/requirement.js';
 import type { Body } from '../../hosts/node-api/message.js';
@@ -25,9 +26,10 @@ import {
   findMarked,
   listArgumentNames,
   listEdgeMarks,
+  withSourceOperations,
 } from './basis.js';
 import { findLedger, listBasicMoves } from './moves.js';
-import { createScript } from './script.js';
+import { createScript, type Script } from './script.js';
 
 interface RequestField {
   /** Its name for the checks, and its path in the body. */
@@ -47,16 +49,20 @@ interface InvalidRequest {
   isImpossibleMove?: boolean;
 }
 
-/** Returns the value that gives a field this flaw, or no element if its type cannot have it. */
-function makeFlawed(flaw: Flaw, valid: unknown): unknown[] {
-  const ofInteger = { mistyped: '1', fractional: 1.5, negative: -1, zero: 0 };
-  const ofText = { mistyped: 7, empty: '', unknown: 'nonsense' };
-  const others = typeof valid === 'string' ? ofText : { mistyped: 'nonsense' };
-  const values: Partial<Record<Flaw, unknown>> = {
+/** Returns the value that gives a field this flaw. The type of a reference is not known, but it is hardly a list. */
+function makeFlawed(flaw: Flaw, valid: unknown): unknown {
+  const ofOtherType =
+    typeof valid === 'string' ? 7 : typeof valid === 'number' ? '1' : readReference(valid) ? [] : 'nonsense';
+  const values = {
     missing: undefined,
-    ...(Number.isInteger(valid) ? ofInteger : others),
+    mistyped: ofOtherType,
+    fractional: 1.5,
+    negative: -1,
+    zero: 0,
+    empty: '',
+    unknown: 'nonsense',
   };
-  return flaw in values ? [values[flaw]] : [];
+  return values[flaw];
 }
 
 /** Returns the flaws that are invalid whatever the specification says. */
@@ -78,7 +84,7 @@ function listCertainFlaws({ name, schema, isRequired, isMoney }: RequestField): 
 /** A built-in system has a schema for each request. For a system file, the arguments of the operation stand in for it. */
 function listFields(basis: EdgeBasis, { operation }: EdgeCall, body: Body): RequestField[] {
   const { spec, operations } = basis.system;
-  const { meaning, arguments: argumentSchema } = operations[operation];
+  const { meaning, constants, arguments: argumentSchema } = operations[operation];
   const written = Object(spec.messages[body.type]?.body);
   const { properties = {}, required = [] } = written.properties ? written : Object(argumentSchema);
   const isMoney = isMoneyOperation(meaningOf(spec, operation)) && Object.keys(basis.balances).length > 0;
@@ -91,18 +97,29 @@ function listFields(basis: EdgeBasis, { operation }: EdgeCall, body: Body): Requ
       // A node need not look at a transaction ID that no schema of a request describes.
       const isUnspecified = schema === TX_ARGUMENT;
       const path = meaning?.rename?.[name] ?? name;
-      return { name, path, schema: isUnspecified ? {} : schema, isRequired: required.includes(name), isMoney };
+      return {
+        name,
+        path,
+        schema: isUnspecified ? {} : schema,
+        isRequired: required.includes(name) || readReference(constants?.[name]) !== undefined,
+        isMoney,
+      };
     })
     .filter(({ path }) => readFieldPath(body, path) !== undefined);
+}
+
+/** A user's operation may be left out of the mix, as a final read often is. Those of a built-in protocol then need other settings. */
+function listTestedOperations({ system: { operations }, isExact, updates, reads }: EdgeBasis): string[] {
+  return isExact
+    ? [...updates, ...reads]
+    : Object.keys(operations).filter((name) => operations[name].feature === undefined);
 }
 
 /** Returns a valid call of each operation, with one for each type of request that moves money. */
 function listValidCalls(basis: EdgeBasis, at: string): EdgeCall[] {
   const ledger = findLedger(basis);
   const moves = ledger === undefined ? [] : listBasicMoves(ledger, 1);
-  const others = [...basis.updates, ...basis.reads].filter(
-    (name) => !ledger?.operations.includes(name) && basis.system.operations[name].references === undefined,
-  );
+  const others = listTestedOperations(basis).filter((name) => !ledger?.operations.includes(name));
   return [
     ...moves.map(({ from, to }) => ledger!.move({ from, to, amount: 1 }, at)),
     ...others.map((name) => drawCall(basis, name, at, { round: 0 })),
@@ -126,13 +143,14 @@ function listFlawedRequests(basis: EdgeBasis, call: EdgeCall, nextTx: () => stri
       if (requirement === undefined) return [];
       const usual = [ERROR_CODES.malformedRequest.code, ...(isAccount ? [ERROR_CODES.keyDoesNotExist.code] : [])];
       const isImpossible = field.name !== 'tx' && ['missing', 'negative', 'fractional'].includes(flaw);
-      return makeFlawed(flaw, readFieldPath(sample, field.path)).map((value) => ({
+      const value = makeFlawed(flaw, readFieldPath(sample, field.path));
+      return {
         at: call.at,
         body: withFieldPath(buildFirstRequest(basis, call, nextTx()), field.path.split('.'), value),
         requirement,
         codes: requirement.codes ?? usual,
         isImpossibleMove: field.isMoney && isImpossible && basis.updates.includes(call.operation),
-      }));
+      };
     });
   });
 }
@@ -168,6 +186,14 @@ function toSteps({ isExact, system }: EdgeBasis, requests: readonly InvalidReque
   return isExact ? steps : [{ together: steps }];
 }
 
+/** A request must have only one flaw, so its references need results that are still valid. */
+function callSources(basis: EdgeBasis, script: Script): void {
+  const references = listTestedOperations(basis).flatMap((name) => basis.system.operations[name].references ?? []);
+  for (const [i, at] of basis.contacts.entries())
+    for (const source of withSourceOperations(basis, references.map(sourceOfReference)))
+      script.call(drawCall(basis, source, at, { round: 2 * basis.contacts.length + i }));
+}
+
 /** Valid requests before the invalid ones give a node some state, and those after them show that it still works. */
 export function rejectInvalidRequests(basis: EdgeBasis): Edge[] {
   const { system, isExact, contacts } = basis;
@@ -181,6 +207,7 @@ export function rejectInvalidRequests(basis: EdgeBasis): Edge[] {
   const edges = Array.from(byLevel, ([level, requests]): Edge => {
     const script = createScript(basis);
     for (const [round, at] of contacts.entries()) script.round(at, { round });
+    callSources(basis, script);
     for (const step of toSteps(basis, requests)) script.add(step);
     for (const [round, at] of contacts.entries()) script.round(at, { round: contacts.length + round });
     return {

@@ -1,5 +1,6 @@
 import type { System } from '../../banks/system/system.js';
 import { RAW_BODY_FIELD, RAW_OPERATION } from '../../history/raw-requests.js';
+import { listReferences, sourceOfReference } from '../../history/references.js';
 import type { Body } from '../../hosts/node-api/message.js';
 import { isCertainlyValid } from '../../support/schema-fast-path.js';
 import type { OperationStep } from '../scenario.js';
@@ -10,9 +11,16 @@ type Schema = { properties?: object };
 export function resolveRawRequest(
   system: Pick<System, 'operations' | 'spec'> | undefined,
   body: Body,
-): Pick<OperationStep, 'operation' | 'arguments' | 'raw'> {
+  earlier: ReadonlySet<string>,
+): Pick<OperationStep, 'operation' | 'arguments' | 'raw' | 'references'> {
   const [operation, args] = (system && matchOperation(system, body)) ?? [RAW_OPERATION, {}];
-  return { operation, arguments: { ...args, [RAW_BODY_FIELD]: body }, raw: body };
+  const references = listReferences(body).filter((one) => earlier.has(sourceOfReference(one)));
+  return {
+    operation,
+    arguments: { ...args, [RAW_BODY_FIELD]: body },
+    raw: body,
+    ...(references.length > 0 && { references }),
+  };
 }
 
 function matchOperation(

@@ -193,7 +193,7 @@ function resolveOperation(context: StepContext, step: RawMap, path: FieldPath): 
 
   const request =
     'raw' in step
-      ? { at: step.at as string, ...resolveRawRequest(system, step.raw as Body) }
+      ? { at: step.at as string, ...resolveRawRequest(system, step.raw as Body, context.earlier) }
       : resolveRequest(context, step, targets, path);
   const knowsResults = system !== undefined && !context.allowUnknownNames;
   const results = knowsResults ? possibleResults(system.spec, request.operation) : [];

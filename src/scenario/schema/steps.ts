@@ -80,7 +80,8 @@ export function operationStep(system: System | undefined, more: Record<string, G
 /** Returns the schema of a step in which a client sends a body as it is written. */
 function rawStep(more: Record<string, GrammarSchema>): GrammarSchema {
   const raw: GrammarSchema = {
-    description: 'The body of the request. It is not checked, and gets a `msg_id`.',
+    description:
+      'The body of the request. It is not checked, and gets a `msg_id`. A value {from: NAME.PATH} refers to an earlier result.',
     type: 'object',
     required: ['type'],
     properties: { type: { type: 'string', minLength: 1, description: 'The message type.' } },

@@ -75,12 +75,15 @@ export function compileOperations(
       ...listOtherRequests(earlier, request, definition),
       body: earlier === undefined ? body : { anyOf: [earlier.body, body] },
     };
+    // The requests of a service are compared between runs, so their records leave out what varies.
+    const txArguments = template === undefined ? args.txNames.filter((key) => key !== 'tx') : [];
     const exchange = compileExchange(source, name, definition, args);
     operations[name] = {
       says,
       arguments: args.schema,
       constants: args.constants,
       ...(args.references.length > 0 && { references: args.references }),
+      ...(txArguments.length > 0 && { txArguments }),
       ...(readOnly !== undefined && { readOnly }),
       ...(request !== name && { requestType: request }),
       draw,

@@ -36,6 +36,7 @@ test.each([
   ['int32', 'reference-edge-large-numbers', 'large-integers'],
   ['folds-case', 'reference-edge-odd-ids', 'any-tx'],
   ['forgets-refs', 'reference-edge-repeated-requests', 'retry'],
+  ['rejects-retries', 'reference-edge-repeated-requests', 'one-answer'],
   ['sorts-names', 'reference-edge-size-11', 'any-size'],
   ['trusting', 'should-edge-invalid', 'no-exit'],
 ])('the bug %s fails %s', async (bug, scenario, requirement) => {

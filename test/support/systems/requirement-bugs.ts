@@ -1,6 +1,6 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { applyMutantDiff } from '../../../src/banks/system/mutant-diff.js';
 import { interceptProgram } from '../../../src/banks/system/peers.js';
 import type { System } from '../../../src/banks/system/system.js';
@@ -32,7 +32,7 @@ export type RequirementBugs = Readonly<Record<string, RequirementBug>>;
 /** Defines a test for each bug: on its own seed, a scenario for the requirement fails, and the report names the requirement. */
 // biome-ignore lint/suspicious/noExplicitAny: each system has its own configuration type, which only that system reads.
 export function testRequirementBugs(system: System<any>, bugs: RequirementBugs): void {
-  const scenarios = openConformanceScenarios(system);
+  const scenarios = openConformanceScenarios(system).sort((a, b) => basename(a.file).localeCompare(basename(b.file)));
   const planned = planRequirements(system, scenarios);
   const folder = mkdtempSync(join(tmpdir(), 'touchstone-bugs-'));
   afterAll(() => rmSync(folder, { recursive: true }));

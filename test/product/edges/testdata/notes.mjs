@@ -13,6 +13,7 @@ const send = (dest, body) => console.log(JSON.stringify({ src: self, dest, body 
 function execute(body) {
   if (body.type === 'notes') return { type: 'notes_ok', all: notes };
   const ref = bug === 'folds-case' ? body.ref.toLowerCase() : body.ref;
+  if (done.has(ref) && bug === 'rejects-retries') return { type: 'error', code: 21 };
   if (!done.has(ref) || bug === 'forgets-refs') notes.push(bug === 'int32' ? body.entry | 0 : body.entry);
   done.add(ref);
   return { type: 'note_ok' };
