@@ -84,12 +84,12 @@ describe('marks', () => {
   });
 
   test('have their attributes, and a link to their file', () => {
-    const attributes = `data-rules='progress invariants/assert "log is sorted"' data-edges="retries invalid:get.key" data-codes="12, 20"`;
+    const attributes = `data-rules='progress invariants/assert "log is sorted"' data-edges="retries invalid" data-codes="12, 20"`;
     expect(load(`<span id="a" class="must" ${attributes}>A</span>`).ownRequirements).toEqual([
       {
         ...{ name: 'a', level: 'must', sentence: 'A', link: `${join(folder, 'SPEC.md')}#a` },
         rules: ['progress', 'invariants/assert "log is sorted"'],
-        edges: ['retries', 'invalid:get.key'],
+        edges: ['retries', 'invalid'],
         codes: [12, 20],
       },
     ]);
