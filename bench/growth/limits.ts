@@ -76,21 +76,21 @@ const SCENARIO_LIMITS: Record<string, LimitRow> = {
     () =>
       `system: paxos-bank\nsteps: [{migrate: {from: g1, to: g2, accounts: [${repeat(100_000, (i) => `${i + 1}`, ',')}]}}]`,
   ),
-  'scenario: 40 errors, of unknown accounts': scenario(
-    'more errors',
+  'scenario: 1,000 errors, of unknown accounts': scenario(
+    'stopped after 1000',
     () =>
       `system: bank\nconfig: {accounts: 10000}\nsteps:\n${repeat(20_000, (i) => `- {transfer: {from: b${i}, to: a2, amount: 1}}\n`)}`,
   ),
-  'scenario: 40 errors, of unknown keys': scenario(
-    'more errors',
+  'scenario: 1,000 errors, of unknown keys': scenario(
+    'stopped after 1000',
     () => `${BANK}${repeat(20_000, (i) => `key${i}: 1\n`)}`,
   ),
-  'scenario: 40 errors, of unknown operations': scenario(
-    'more errors',
+  'scenario: 1,000 errors, of unknown operations': scenario(
+    'stopped after 1000',
     () => `system: bank\nsteps:\n${repeat(20_000, (i) => `- {pay${i}: {}}\n`)}`,
   ),
-  'scenario: 40 errors, of unknown faults': scenario(
-    'more errors',
+  'scenario: 1,000 errors, of unknown faults': scenario(
+    'stopped after 1000',
     () => `${BANK}faults:\n${repeat(20_000, (i) => `- {crush${i}: n1}\n`)}`,
   ),
   'system file: 1 MiB': { ...scenario('larger than 1 MiB', () => 'name: a\n', 2 ** 32), args: ['conform', 'FILE'] },

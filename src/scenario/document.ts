@@ -1,4 +1,4 @@
-import { groupByKey } from '../support/collections.js';
+import { getOrCreate, groupByKey } from '../support/collections.js';
 import { firstAbove } from '../support/numbers.js';
 import { keyOfProblem, mergeRepeatedProblems, type ScenarioProblem } from './scenario-error.js';
 import { type FieldError, type FieldPath, type FractionAt, withSuggestion } from './validate/field-error.js';
@@ -38,8 +38,14 @@ interface FoundError {
   isIndependent?: boolean;
 }
 
-/** Creates an empty document. Call `setTree` once the text has been parsed as YAML. */
-export function createScenarioDocument(file: string, text: string): EditableDocument {
+/** Finding all errors of a large generated file would take seconds, and nobody reads them. */
+export const MAX_FOUND_ERRORS = 1000;
+
+/**
+ * Creates an empty document. Call `setTree` once the text has been parsed as YAML. `report` calls `giveUp` once it has more than
+ * MAX_FOUND_ERRORS.
+ */
+export function createScenarioDocument(file: string, text: string, giveUp?: () => never): EditableDocument {
   const lineStarts = findLineStarts(text);
   const found: FoundError[] = [];
   const repaired: FoundError[] = [];
@@ -65,6 +71,7 @@ export function createScenarioDocument(file: string, text: string): EditableDocu
     report({ path, ...fieldError }) {
       // The file as a whole begins where its first key does.
       found.push({ offset: offsetOf(root!, path, fieldError.key), fieldError, isIndependent: path.length === 0 });
+      if (found.length > MAX_FOUND_ERRORS) giveUp?.();
       for (let length = 0; length <= path.length; length++) invalidPaths.add(pointer(path.slice(0, length)));
     },
     reportRepaired({ path, ...fieldError }) {
@@ -83,21 +90,18 @@ export function createScenarioDocument(file: string, text: string): EditableDocu
     problems(max) {
       const errors = listDistinctErrors([...repaired, ...found]);
       const groups = [...groupByKey(errors, ({ fieldError }) => keyOfProblem(fieldError)).values()];
-      const shown = groups.slice(0, max).flatMap((group) => {
-        const {
-          key: _key,
-          correction: _correction,
-          schema: _schema,
-          ...details
-        } = withSuggestion(group[0]!.fieldError);
-        return group.map(({ offset }) => ({ offset, details }));
-      });
-      const placed = shown
+      const placed = groups
+        .slice(0, max)
+        .flatMap(addSuggestions)
         .sort((a, b) => a.offset - b.offset)
         .map(({ offset, details }) => ({ file, ...placeOf(offset), ...details }));
-      const reported = mergeRepeatedProblems(placed).map((problem) => ({ ...problem, source: sourceOf(problem.line) }));
-      const message = `and ${groups.length - max} more errors`;
-      return groups.length > max ? [...reported, { file, line: 0, column: 0, message }] : reported;
+      // The suggestions split a group whose errors have different choices.
+      const merged = mergeRepeatedProblems(placed);
+      const reported = merged.slice(0, max).map((problem) => ({ ...problem, source: sourceOf(problem.line) }));
+      const omitted = groups.slice(max).length + merged.slice(max).length;
+      return omitted > 0
+        ? [...reported, { file, line: 0, column: 0, message: `and ${omitted} more errors` }]
+        : reported;
     },
   };
 
@@ -118,6 +122,15 @@ export function createScenarioDocument(file: string, text: string): EditableDocu
   }
 
   return document;
+}
+
+/** Returns what to print for each of some errors with the same message. */
+function addSuggestions(errors: readonly FoundError[]) {
+  const byChoices = new Map<unknown, Pick<ScenarioProblem, 'message'>>();
+  return errors.map(({ offset, fieldError: { key: _key, correction: _correction, schema, ...error } }) => ({
+    offset,
+    details: getOrCreate(byChoices, error.choices ?? schema, () => withSuggestion(error)),
+  }));
 }
 
 function listDistinctErrors(errors: readonly FoundError[]): FoundError[] {

@@ -5,9 +5,9 @@
  * the advice.
  */
 import { adviseOnErrors, MAX_ADVISED_ERRORS } from './advice/advise.js';
-import type { EditableDocument } from './document.js';
+import { type EditableDocument, MAX_FOUND_ERRORS } from './document.js';
 import type { CompleteRegistries } from './registries.js';
-import { omitReferenceErrors } from './resolve/references.js';
+import { isReferenceError } from './resolve/references.js';
 import { expandShortForms } from './short-forms/expand.js';
 import type { FieldError } from './validate/field-error.js';
 import type { SchemaValidator } from './validate/validator.js';
@@ -18,25 +18,26 @@ const MAX_ROUNDS = 6;
 
 /**
  * Reports the errors that the schema finds in `tree`, whose short forms are expanded. Leaves the document with the repaired
- * scenario, so that resolving it finds the remaining errors.
+ * scenario, so that resolving it finds the remaining errors. Returns false if there were too many errors to find them all. The
+ * document must then not be resolved, because it takes the other invalid values for valid.
  */
 export function reportSchemaErrors(
   document: EditableDocument,
   tree: YamlMap,
   registries: CompleteRegistries,
   validator: SchemaValidator,
-): void {
+): boolean {
   let current = tree;
   for (let round = 1; ; round++) {
     document.setTree(current);
     const errors = findUncorrectableErrors(document, validator);
-    if (errors.length === 0) return;
+    if (errors.length === 0) return true;
     const advice = adviseOnErrors(errors, document.value, validator.inlineSchema(), registries);
     const repairable = advice.filter(({ repair }) => repair !== undefined);
     // Each repair copies the list or map around it, and each round validates the whole file.
     if (repairable.length === 0 || round === MAX_ROUNDS || errors.length > MAX_ADVISED_ERRORS) {
       for (const { error } of advice) document.report(error);
-      return;
+      return errors.length <= MAX_FOUND_ERRORS;
     }
     // The next round finds the other errors again, unless a repair removes their cause.
     for (const { error } of repairable) document.reportRepaired(error);
@@ -45,11 +46,22 @@ export function reportSchemaErrors(
   }
 }
 
-/** Corrects the values whose meaning is clear, such as "11" for 11, and returns the remaining errors. */
-function findUncorrectableErrors(document: EditableDocument, { find }: SchemaValidator): FieldError[] {
-  const first = find(document.value, document.fractionAt);
-  const correctable = first.filter(({ correction }) => correction !== undefined);
+/** Corrects the values whose meaning is clear, such as "11" for 11. Returns the remaining errors, up to one above MAX_FOUND_ERRORS. */
+function findUncorrectableErrors(document: EditableDocument, { iterate }: SchemaValidator): FieldError[] {
+  const iterateErrors = () => iterate(document.value, document.fractionAt);
+  const isMistake = (error: FieldError) => !isReferenceError(document.value, error);
+  const correctable: FieldError[] = [];
+  const others: FieldError[] = [];
+  for (const error of iterateErrors()) {
+    if (error.correction !== undefined) correctable.push(error);
+    else if (isMistake(error)) others.push(error);
+    // A correction may remove other errors too.
+    if (others.length > MAX_FOUND_ERRORS && correctable.length === 0) break;
+  }
+  if (correctable.length === 0) return others;
   for (const { path, correction } of correctable) document.replace(path, correction);
-  const errors = correctable.length > 0 ? find(document.value, document.fractionAt) : first;
-  return omitReferenceErrors(document.value, errors);
+  return iterateErrors()
+    .filter(isMistake)
+    .take(MAX_FOUND_ERRORS + 1)
+    .toArray();
 }

@@ -40,8 +40,37 @@ test('searches for similar names only for the errors that are shown', () => {
   expect(problems.at(-1)!.message).toBe('and 960 more errors');
 });
 
-test('suggests accounts for the first of 2,000 typos, and counts the others', () => {
-  const steps = Array.from({ length: 2000 }, (_, i) => `- {transfer: {from: b${i + 100}, to: a2, amount: 1}}`);
-  const text = `system: bank\nconfig: {accounts: 10000}\nsteps:\n${steps.join('\n')}`;
-  expect(parse(text)).toThrow(/did you mean a100\?.*did you mean a139\?\n\na.yaml: and 1960 more errors$/s);
+const withSteps = (length: number, stepOf: (i: number) => string) =>
+  `system: bank\nconfig: {accounts: 1000}\nsteps:\n${Array.from({ length }, (_, i) => `- ${stepOf(i)}\n`).join('')}`;
+
+test.each([
+  [800, 'and 760 more errors'],
+  [2000, 'the search for more errors stopped after 1000'],
+])('suggests accounts for the first of %d typos', (count, ending) => {
+  const text = withSteps(count, (i) => `{transfer: {from: b${i + 100}, to: a2, amount: 1}}`);
+  expect(parse(text)).toThrow(new RegExp(`did you mean a100\\?.*did you mean a139\\?\n\na.yaml: ${ending}$`, 's'));
+});
+
+test('does not resolve the steps that it has not validated', () => {
+  const text = withSteps(1200, (i) => (i < 1100 ? `{pay${i}: {}, client: 1, at: []}` : '{fault: 7}'));
+  expect(parse(text)).toThrow(/^a.yaml:4:.*the search for more errors stopped after 1000$/s);
+});
+
+test('values that it can correct do not count as errors', () => {
+  const text = withSteps(1200, () => '{transfer: {from: a1, to: a2, amount: "1"}}');
+  expect(parse(text)().steps).toHaveLength(1200);
+});
+
+test('errors with the same message merge only if the same names are valid', () => {
+  const steps = [
+    '{fault: {crash: n1}, as: first}',
+    '{heal: other}',
+    '{fault: {crash: n2}, as: second}',
+    '{heal: other}',
+    '{balance: {account: b1}}',
+    '{balance: {account: b1}}',
+  ];
+  expect(parse(withSteps(steps.length, (i) => steps[i]!))).toThrow(
+    /:5:\d+: there is no fault.*expected first\n.*:7:\d+: there is no fault.*one of first or second\n.*also at 9:\d+$/s,
+  );
 });

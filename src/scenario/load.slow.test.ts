@@ -59,6 +59,6 @@ test('reports only the first 40 errors of a large file', () => {
   }
   expect(problems.map(({ message }) => message)).toEqual([
     ...Array.from({ length: 40 }, (_, i) => `tiny-bank has no operation "op${i}"`),
-    expect.stringMatching(/^and \d+ more errors$/),
+    'the search for more errors stopped after 1000',
   ]);
 });

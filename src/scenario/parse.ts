@@ -4,7 +4,7 @@ import type { System } from '../banks/system/system.js';
 import { FAULTS } from '../run/faults/registry.js';
 import { PLACEHOLDER_START } from '../support/secret-placeholders.js';
 import { assumeSystem, reportMissingNode } from './advice/assume-system.js';
-import { createScenarioDocument, type ScenarioDocument } from './document.js';
+import { createScenarioDocument, type EditableDocument, MAX_FOUND_ERRORS, type ScenarioDocument } from './document.js';
 import { fillPlaceholders } from './fill-placeholders.js';
 import { reportSchemaErrors } from './find-errors.js';
 import { migrateScenario } from './migrate.js';
@@ -28,7 +28,7 @@ export type SystemSource = System | ((path: string) => System);
 /**
  * Parses and validates a scenario. `file` is the name used in error messages, and `registries` lists the systems,
  * faults and checkers that the scenario may name. The keys of `config` replace those in the text. Throws a ScenarioError
- * with all errors in file order.
+ * with the errors in file order.
  */
 export function parseScenario(
   text: string,
@@ -37,7 +37,7 @@ export function parseScenario(
   source?: SystemSource,
   { isFile = false, config }: { isFile?: boolean; config?: Scenario['config'] | undefined } = {},
 ): Scenario {
-  const document = createScenarioDocument(file, text);
+  const document: EditableDocument = createScenarioDocument(file, text, () => rejectEarly(document));
   const tree = readYaml(text, (offset, message, expected, nearest) =>
     document.reportAt(offset, { message, ...(expected && { expected }), ...(nearest && { nearest }) }),
   );
@@ -68,7 +68,8 @@ export function parseScenario(
     ? fillPlaceholders(document, named, { system: complete.systems[name], isFile, isOwnText: registries.isOwnText })
     : named;
   const expanded = withConfig(expandShortForms(filled, complete, complete.systems[name]), config);
-  reportSchemaErrors(document, expanded, complete, validatorOf(registries, complete, name));
+  const hasFoundAll = reportSchemaErrors(document, expanded, complete, validatorOf(registries, complete, name));
+  if (!hasFoundAll) return rejectEarly(document);
   const isMigrated = migrateScenario(document, complete.systems[name]);
   const scenario = resolveScenario(document, complete);
   if (document.problems(1).length > 0) return reject(document);
@@ -116,6 +117,13 @@ const MINIMAL_SCENARIO = 'a map with at least "scenario: TITLE", "system: SYSTEM
 
 function reject(document: ScenarioDocument): never {
   throw new ScenarioError(document.problems(MAX_PROBLEMS));
+}
+
+/** The number of the other errors is unknown, so the last line does not count them. */
+function rejectEarly(document: ScenarioDocument): never {
+  const shown = document.problems(MAX_PROBLEMS).filter(({ line }) => line > 0);
+  const message = `the search for more errors stopped after ${MAX_FOUND_ERRORS}`;
+  throw new ScenarioError([...shown, { file: document.file, line: 0, column: 0, message }]);
 }
 
 /** Validators are cached because building the schema takes longer than validating a scenario. */

@@ -24,9 +24,9 @@ function findArgumentErrors({ arguments: schema }: ClientOperation, args: Fields
 }
 
 /** A reference may stand for an argument of any type, so the schema's errors about it do not count. */
-export function omitReferenceErrors(scenario: Fields, errors: readonly FieldError[]): FieldError[] {
-  const isInArgument = ({ path }: FieldError) => path[0] === 'steps' && path.slice(0, -2).includes('do');
-  return errors.filter((error) => !isInArgument(error) || listReferencesAt(scenario, error).length === 0);
+export function isReferenceError(scenario: Fields, error: FieldError): boolean {
+  const isInArgument = error.path[0] === 'steps' && error.path.slice(0, -2).includes('do');
+  return isInArgument && listReferencesAt(scenario, error).length > 0;
 }
 
 /**
@@ -53,8 +53,10 @@ export function resolveReferences(scope: ReferenceScope, name: string, args: Fie
   const { document, operations, earlier, allowUnknownNames } = scope;
   const operation = operations[name];
   if (operation === undefined) return [];
-  const sources = [...new Set([...Object.keys(operations), ...earlier])];
-  const isMistyped = (reference: string) => !allowUnknownNames && isMistypedReference(operation, reference, sources);
+  // Thousands of earlier steps may have names.
+  const listSources = () => [...new Set([...Object.keys(operations), ...earlier])];
+  const isMistyped = (reference: string) =>
+    !allowUnknownNames && isMistypedReference(operation, reference, listSources());
   return Object.entries(args).flatMap(([key, value]) => {
     const constant = operation.constants?.[key];
     const takesReference = operation.references?.includes(readReference(constant) ?? '');
@@ -69,7 +71,7 @@ export function resolveReferences(scope: ReferenceScope, name: string, args: Fie
         const message = `${name} needs {from: ${reference}}, but no earlier step sends ${source}`;
         document.report({ path, message, expected: `such a step, or "given: [${source}]" in this scenario` });
       } else if (takesReference || violatesSchema(reference) || isMistyped(reference))
-        document.report({ path, ...unknownNameFields('operation or step', source, sources) });
+        document.report({ path, ...unknownNameFields('operation or step', source, listSources()) });
       return false;
     });
   });

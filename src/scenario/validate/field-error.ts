@@ -11,6 +11,8 @@ export interface FieldError {
   nearest?: string;
   /** Supplies `expected` and `nearest` where they are absent. It searches all valid names, so only errors that are shown call it. */
   suggest?: () => Pick<FieldError, 'expected' | 'nearest'>;
+  /** What `suggest` searches, if that is not `schema`. Errors with the same message and the same choices share one search. */
+  choices?: unknown;
   example?: string;
   /** Further lines that show how to correct the error. */
   help?: readonly string[];
@@ -21,8 +23,9 @@ export interface FieldError {
 }
 
 /** Replaces an error's `suggest` by its result. */
-export function withSuggestion<Fields extends Pick<FieldError, 'suggest' | 'expected' | 'nearest'>>({
+export function withSuggestion<Fields extends Pick<FieldError, 'suggest' | 'choices' | 'expected' | 'nearest'>>({
   suggest,
+  choices: _choices,
   ...error
 }: Fields) {
   return { ...suggest?.(), ...error };

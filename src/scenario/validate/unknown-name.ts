@@ -7,9 +7,10 @@ export function unknownNameFields(
   noun: string,
   word: string,
   valid: readonly string[] | (() => readonly string[]),
-): Required<Pick<FieldError, 'message' | 'suggest'>> {
+): Required<Pick<FieldError, 'message' | 'choices' | 'suggest'>> {
   return {
     message: `there is no ${noun} ${quoteYamlValue(word)}`,
+    choices: valid,
     suggest() {
       const names = typeof valid === 'function' ? valid() : valid;
       return { expected: describeChoices(names, word), ...suggestionField(word, names) };

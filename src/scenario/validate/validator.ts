@@ -6,10 +6,14 @@ import type { FieldError, FieldPath, FractionAt } from './field-error.js';
 import { describeSchema } from './phrases.js';
 import { findViolations, type SchemaViolation } from './violations.js';
 
+type FieldErrors = Generator<FieldError, void>;
+
 /** `find` returns one error for each thing that the author must fix. */
 export interface SchemaValidator {
   /** `base` is the path of `value`, with which the paths of the errors begin. */
   find(value: unknown, fractionAt: FractionAt, base?: FieldPath): FieldError[];
+  /** Like `find`, but validates only as far as the caller reads. */
+  iterate(value: unknown, fractionAt: FractionAt): FieldErrors;
   /** Returns the schema without references. */
   inlineSchema(): GrammarSchema;
 }
@@ -21,13 +25,11 @@ export interface SchemaValidator {
 export function createSchemaValidator(schema: GrammarSchema): SchemaValidator {
   let inlined: GrammarSchema | undefined;
   const inlineSchema = () => (inlined ??= inlineReferences(schema));
-  return {
-    inlineSchema,
-    find(value, fractionAt, base = []) {
-      if (isCertainlyValid(value, schema) && !hasFraction(value, base, fractionAt)) return [];
-      return findErrors(inlineSchema(), value, base, fractionAt);
-    },
-  };
+  function* iterate(value: unknown, fractionAt: FractionAt, base: FieldPath = []): FieldErrors {
+    if (isCertainlyValid(value, schema) && !hasFraction(value, base, fractionAt)) return;
+    yield* findErrors(inlineSchema(), value, base, fractionAt);
+  }
+  return { inlineSchema, iterate, find: (...args) => [...iterate(...args)] };
 }
 
 /** True if `value` contains a whole number written as a float, whether or not the schema allows that. */
@@ -38,25 +40,29 @@ function hasFraction(value: unknown, path: FieldPath, fractionAt: FractionAt): b
   return Object.entries(value).some(([key, part]) => hasFraction(part, [...path, key], fractionAt));
 }
 
-function findErrors(schema: GrammarSchema, value: unknown, path: FieldPath, fractionAt: FractionAt): FieldError[] {
-  return [...findViolations(schema, value, path, fractionAt)].flatMap((violation) => {
-    if (violation.keyword === 'anyOf' || violation.keyword === 'oneOf') return findErrorsInUnion(violation, fractionAt);
-    const error = describeViolation(violation, fractionAt);
-    return error === undefined ? [] : [{ ...error, schema: violation.schema }];
-  });
+function* findErrors(schema: GrammarSchema, value: unknown, path: FieldPath, fractionAt: FractionAt): FieldErrors {
+  for (const violation of findViolations(schema, value, path, fractionAt)) {
+    if (violation.keyword === 'anyOf' || violation.keyword === 'oneOf') yield* findErrorsInUnion(violation, fractionAt);
+    else {
+      const error = describeViolation(violation, fractionAt);
+      if (error !== undefined) yield { ...error, schema: violation.schema };
+    }
+  }
 }
 
-function findErrorsInUnion({ keyword, schema, value, path }: SchemaViolation, fractionAt: FractionAt): FieldError[] {
+function* findErrorsInUnion({ keyword, schema, value, path }: SchemaViolation, fractionAt: FractionAt): FieldErrors {
   const branches = schema[keyword] as GrammarSchema[];
   const choice = chooseAlternative(value, branches, schema);
   if (choice !== undefined && 'fieldError' in choice)
-    return [{ ...choice.fieldError, path: [...path, ...choice.fieldError.path], schema }];
-  const errors = choice === undefined ? [] : findErrors(branches[choice.branch]!, value, path, fractionAt);
-  if (errors.length === 0) return [{ ...invalidValue(value, schema, path), schema }];
+    return yield { ...choice.fieldError, path: [...path, ...choice.fieldError.path], schema };
   // Any alternative may have been intended by an invalid scalar, so the examples of the whole union are listed.
   const isAmbiguous = typeof value === 'string' || (typeof value === 'number' && !Number.isInteger(value));
-  if (!isAmbiguous || schema.examples === undefined) return errors;
-  return errors.map((error) => ({ ...error, expected: describeSchema(schema) }));
+  let hasError = false;
+  for (const error of choice === undefined ? [] : findErrors(branches[choice.branch]!, value, path, fractionAt)) {
+    hasError = true;
+    yield isAmbiguous && schema.examples !== undefined ? { ...error, expected: describeSchema(schema) } : error;
+  }
+  if (!hasError) yield { ...invalidValue(value, schema, path), schema };
 }
 
 /** Replaces every `$ref` by its definition, so that each part of the schema can be described on its own. */
