@@ -14,23 +14,23 @@ export function readBounded(fd: number, maxBytes: number): Buffer[] | undefined 
   for (const chunk of readInChunks(fd)) {
     total += chunk.length;
     if (total > maxBytes) return undefined;
-    chunks.push(chunk);
+    chunks.push(Buffer.from(chunk));
   }
   return chunks;
 }
 
-/** Yields at least one chunk. */
+/** Yields at least one chunk. Each overwrites the previous one, because fresh memory costs more than reading does. */
 export function* readInChunks(fd: number): Generator<Buffer> {
+  const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
   for (let isFull = true; isFull;) {
-    const chunk = readChunk(fd);
+    const chunk = readChunk(fd, buffer);
     isFull = chunk.length === CHUNK_BYTES;
     yield chunk;
   }
 }
 
 /** Fills a whole chunk unless the input ends, so that a writer that sends single lines does not waste memory. */
-function readChunk(fd: number): Buffer {
-  const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
+function readChunk(fd: number, chunk: Buffer): Buffer {
   let size = 0;
   while (size < chunk.length) {
     try {

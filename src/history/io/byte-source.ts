@@ -42,7 +42,7 @@ export function createMemorySource(bytes: Uint8Array, name: string): ByteSource 
 /** The rest of a longer stream goes to a temporary file. */
 const MAX_HELD_BYTES = 2 ** 26;
 
-/** Stores a stream, which can be read only once. The chunks must not be overwritten later. */
+/** Stores a stream, which can be read only once. */
 export function createSpooledSource(stream: Iterable<Uint8Array>, name: string): ByteSource {
   /** A chunk that is in `spill` has only its place there. */
   const chunks: (Uint8Array | { index: number; length: number })[] = [];
@@ -52,7 +52,7 @@ export function createSpooledSource(stream: Iterable<Uint8Array>, name: string):
   for (const chunk of stream) {
     size += chunk.length;
     if (size > MAX_HELD_BYTES) spill ??= createSpillFile(tmpdir());
-    chunks.push(spill?.append(chunk) ? { index: spilled++, length: chunk.length } : chunk);
+    chunks.push(spill?.append(chunk) ? { index: spilled++, length: chunk.length } : Buffer.from(chunk));
   }
   const load = (chunk: (typeof chunks)[number]) =>
     'index' in chunk ? spill!.read(chunk.index).subarray(0, chunk.length) : chunk;

@@ -56,7 +56,10 @@ test('joins gzip members wherever they end', () => {
 
 test('a stream that was stored in a temporary file can be read repeatedly', () => {
   const chunks = [...Array.from({ length: 66 }, (_, i) => Buffer.alloc(MIB, i)), Buffer.from('end')];
-  const source = createSpooledSource(chunks, 'h');
+  // As in `readInChunks`, each chunk overwrites the previous one.
+  const buffer = Buffer.alloc(MIB);
+  const stream = chunks.values().map((chunk) => buffer.subarray(0, chunk.copy(buffer)));
+  const source = createSpooledSource(stream, 'h');
   const whole = Buffer.concat(chunks);
   const isIntact = () => readAllBytes(source, whole.length)!.subarray(0, -1).equals(whole);
   expect([isIntact(), isIntact(), readAllBytes(source, whole.length - 1)]).toEqual([true, true, undefined]);
