@@ -55,17 +55,18 @@ export function formatServerConfig(plan: BrokerPlan, users: ServerUsers, folder:
   const probe = { ...users.probe, permissions: { publish: { deny: ['>'] }, subscribe: { deny: ['>'] } } };
   const joining = [...users.join.values()].flatMap(({ ticket, session }) => [ticket, session]);
   const { host, port } = plan.external?.listen ?? LOOPBACK_ADDRESS;
-  const { maxPayload, maxControlLine, maxSubscriptions, authTimeout } = DEFAULT_BROKER_OPTIONS;
+  const limits = DEFAULT_BROKER_OPTIONS;
   const config = {
     host,
     port: port === 0 ? -1 : port,
     ports_file_dir: folder,
-    max_payload: maxPayload,
-    max_control_line: maxControlLine,
-    // This one limit covers the harness too, which the embedded broker exempts.
-    max_pending: 256 * 1024 * 1024,
-    max_subscriptions: maxSubscriptions,
-    authorization: { timeout: authTimeout / 1000 },
+    max_payload: limits.maxPayload,
+    max_control_line: limits.maxControlLine,
+    max_pending: limits.maxPending,
+    max_subscriptions: limits.maxSubscriptions,
+    authorization: { timeout: limits.authTimeout / 1000 },
+    ping_interval: `${limits.pingInterval}ms`,
+    ping_max: limits.maxPingsOut,
     // Long enough that a paused node is not disconnected.
     write_deadline: '60s',
     accounts: {

@@ -32,13 +32,15 @@ export interface EmbeddedBrokerOptions {
   maxPingsOut: number;
 }
 
+/** The configuration of nats-server and the simulators take their limits from here too. */
 export const DEFAULT_BROKER_OPTIONS: Readonly<EmbeddedBrokerOptions> = {
   host: '127.0.0.1',
   port: 0,
   users: [],
   maxPayload: 8 * 1024 * 1024,
   maxControlLine: 4096,
-  maxPending: 64 * 1024 * 1024,
+  // On nats-server this limit also covers the harness, which receives from all nodes at once.
+  maxPending: 256 * 1024 * 1024,
   maxSubscriptions: 10_000,
   authTimeout: 10_000,
   pingInterval: 120_000,
