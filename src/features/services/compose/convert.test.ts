@@ -225,7 +225,15 @@ test('rejects aliases that multiply', () => {
   const level = (n: number) =>
     `x-${n}: &a${n} {${Array.from({ length: 60 }, (_, i) => `k${i}: *a${n - 1}`).join(', ')}}`;
   const compose = ['x-0: &a0 {k: v}', ...[1, 2, 3, 4, 5, 6, 7].map(level), 'services: {api: {build: ., labels: *a7}}'];
-  expect(() => convert(compose.join('\n'))).toThrow('once its aliases are expanded');
+  expect(() => convert(compose.join('\n'))).toThrow('values once its aliases are expanded');
+});
+
+test.each([
+  ['a value', `{a: ${'é'.repeat(2 ** 17)}}`],
+  ['a key', `{? ${'é'.repeat(2 ** 17)} : a}`],
+])('rejects aliases that multiply the bytes of %s', (_, anchored) => {
+  const compose = `x-long: &long ${anchored}\nx-copies: [${Array(64).fill('*long')}]\nservices: {api: {build: .}}`;
+  expect(() => convert(compose)).toThrow('has over 16 MiB of text once its aliases are expanded');
 });
 
 test.each([
