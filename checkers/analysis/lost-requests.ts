@@ -114,7 +114,7 @@ function onlyDelays({ kind }: FaultInstance): boolean {
 function isOnlyDelayed(history: History, node: string, until: number): boolean {
   if (runMilestonesOf(history).settled < 0 || rowsOfKind(history, 'relay', 'drop').length > 0) return false;
   const firstPauses = firstPausesOf(history);
-  return firstPauses !== undefined && !(firstPauses.get(node)! < until);
+  return firstPauses !== undefined && (firstPauses.get(node) ?? Infinity) >= until;
 }
 
 /** The event at which each node was first paused. Undefined if the run has other faults too. */

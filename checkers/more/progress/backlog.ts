@@ -1,5 +1,6 @@
 import type { History } from '../../../src/history/history.js';
 import { WHY_TIMEOUT } from '../../../src/history/recorded-why.js';
+import { firstAbove } from '../../../src/support/numbers.js';
 import { faultLookupOf } from '../../analysis/fault-lookup.js';
 import { clientOperationsOf, ENDED_INFO, ENDED_OK } from '../../analysis/operations.js';
 import { clientRepliesOf } from '../../analysis/replies.js';
@@ -33,12 +34,7 @@ export function findBacklog(history: History): Backlog {
   for (let i = replies.length - 2; i >= 0; i--) if (replies[i + 1] - replies[i] < timeout) lasts[i] = lasts[i + 1];
 
   function covers(from: number, to: number): boolean {
-    let first = 0;
-    for (let after = replies.length; first < after;) {
-      const middle = (first + after) >>> 1;
-      if (replies[middle] > from) after = middle;
-      else first = middle + 1;
-    }
+    const first = firstAbove(replies, from);
     return first < replies.length && replies[first] - from < timeout && to - lasts[first] < timeout;
   }
 

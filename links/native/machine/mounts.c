@@ -70,6 +70,7 @@ static void copy_entry(int folder, const char *name, const char *parent) {
 
 // Mounts an overlay of `lower`. The kernel refuses that for a folder with a mount below it, as it refuses a plain bind mount,
 // so such a folder is rebuilt entry by entry. Any other that has no overlay stays read-only, and a program that writes there is
+// refused.
 static void mount_private_copy(int lower, const char *path) {
   static int count;
   char upper[64];
