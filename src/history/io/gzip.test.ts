@@ -41,10 +41,10 @@ test('stops decompressing a log at its limit', () => {
   expect(expandedMib()).toBeLessThan(64);
 });
 
-test('joins gzip members wherever they end', () => {
+test('joins gzip members wherever they end', async () => {
   // Without compression, a member has 23 bytes more than its content, so some end exactly where a read does.
   const sizes = fc.array(fc.constantFrom(0, 1, 2 ** 14 - 24, 2 ** 14 - 23, 2 ** 14 - 22, 40_000), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(sizes, (lengths) => {
       const parts = lengths.map((length, i) => Buffer.alloc(length, i));
       const compressed = Buffer.concat(parts.map((part) => gzipSync(part, { level: 0 })));
