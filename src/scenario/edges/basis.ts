@@ -12,6 +12,7 @@ import { keyedRandom } from '../../hosts/node-api/random.js';
 import { nodesServing } from '../../run/clients/operation.js';
 import { createRunPlacement, type PlacementMap } from '../../run/clients/placement.js';
 import { startCoroutine } from '../../run/clients/session.js';
+import { SystemFileError } from '../../run/clients/system-file-error.js';
 import { createSharedDraw, splitMix } from '../../run/drivers/requests.js';
 
 export type Fields = Record<string, unknown>;
@@ -78,7 +79,14 @@ export function createEdgeBasis(system: System, setup: EdgeSetup, options: EdgeO
   const findsItsServer = isExact || updates.every((name) => 'program' in operations[name]);
   const usualWarmUp = isExact ? 0 : WARM_UP_MS[options.isSimulated ? 'simulated' : 'real'];
   return {
-    ...{ ...options, system, setup, nodes, settings, updates, reads, isExact },
+    ...options,
+    system,
+    setup,
+    nodes,
+    settings,
+    updates,
+    reads,
+    isExact,
     balances: system.accounts(settings, nodes),
     placement: createRunPlacement(holdersOf({ nodes, spec, ...(groups && { groups }) }), nodes).latest,
     contacts: findsItsServer && updates.length > 0 ? nodes.slice(0, 1) : nodes,
@@ -121,6 +129,9 @@ export interface Drawing {
   offset?: number;
 }
 
+/** Moves the shared draws, so that successive rounds meet on different keys. */
+const ROUND_SHIFT = 0.37;
+
 /** Draws the arguments of an operation as a workload does. Unique values differ between rounds and operations. */
 export function drawCall(basis: EdgeBasis, operation: string, at: string, { round, offset = 0 }: Drawing): EdgeCall {
   const { system, nodes, balances, placement, settings } = basis;
@@ -128,9 +139,16 @@ export function drawCall(basis: EdgeBasis, operation: string, at: string, { roun
   const ordinal = offset + round * names.length + names.indexOf(operation);
   const shared = createSharedDraw();
   const args = system.operations[operation].draw({
-    ...{ at, client: clientAt(basis, at), ordinal, nodes, accounts: Object.keys(balances), placement },
-    ...{ amount: [offset + 1, offset + 6], config: settings, state: {} },
-    draw: (purpose) => (shared(purpose) + 0.37 * round) % 1,
+    at,
+    client: clientAt(basis, at),
+    ordinal,
+    nodes,
+    accounts: Object.keys(balances),
+    placement,
+    amount: [offset + 1, offset + 6],
+    config: settings,
+    state: {},
+    draw: (purpose) => (shared(purpose) + ROUND_SHIFT * round) % 1,
     drawDistinct: (purpose) => keyedRandom(1, purpose, operation)(round),
   });
   return routeCall(basis, { at, operation, args });
@@ -145,11 +163,17 @@ export function withSourceOperations({ system }: EdgeBasis, operations: readonly
   return [...new Set(operations.flatMap(expand))];
 }
 
-/** Returns the first body that a new client sends for a call. */
+/** Returns the first body that a new client sends for a call, if that can be known before a run. */
 export function buildFirstRequest({ system, placement }: EdgeBasis, call: EdgeCall, tx: string): Body | undefined {
   const context = { at: call.at, tx, memory: {}, placement };
-  const first = startCoroutine(system.operations[call.operation], call.args, context).next();
-  return first.done ? undefined : first.value.ask?.[0]?.body;
+  try {
+    const first = startCoroutine(system.operations[call.operation], call.args, context).next();
+    return first.done ? undefined : first.value.ask?.[0]?.body;
+  } catch (error) {
+    // A user's function may need the value of a reference, or what an earlier reply has left in the client's memory.
+    if (error instanceof SystemFileError) return undefined;
+    throw error;
+  }
 }
 
 export type EdgeMark = EdgeTarget & { requirement: Requirement };

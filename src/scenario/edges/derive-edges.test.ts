@@ -99,6 +99,39 @@ test('a request with references gets its flaws too, and keeps the other referenc
   ]);
 });
 
+test('a payment without an argument that the checks do not read may move money', () => {
+  const system = openSystem(ledger({ args: { memo: { text: ['m', 'unique'] } } }));
+  const requests = listRawRequests(system, 'reference-edge-invalid-moves');
+  expect(requests.length).toBeGreaterThan(0);
+  expect(requests.filter(({ raw }) => !('memo' in raw))).toEqual([]);
+});
+
+test('only a request that the generators have drawn must not get error 12', () => {
+  const scenarios = deriveEdgeScenarios(openSystem(ledger({ args: { amount: { int: [2, 5] } } })));
+  const { steps } = scenarios.find(({ name }) => name === 'reference-edge-unknown-fields')!.document;
+  const amounts = [steps].flat().flatMap((step) => (Object(step).expect && Object(step).do.pay?.amount) ?? []);
+  expect(Math.min(...amounts)).toBeGreaterThanOrEqual(2);
+  expect(amounts.length).toBeGreaterThan(0);
+});
+
+function openModule(keys: string) {
+  const file = join(folder, `system-${++count}.cjs`);
+  writeFileSync(file, `module.exports = { name: 'own', checks: ['invariants'], ${keys} };`);
+  return openSystemFile(file);
+}
+
+test('a function may need the value of a reference', () => {
+  const cancel = "{ args: { id: { from: 'book.id' } }, request: ({ id }) => ({ type: 'cancel', id: id.trim() }) }";
+  expect(namesOf(openModule(`operations: { book: {}, cancel: ${cancel} }`))).toContain('lost-replies');
+});
+
+test('a program misses a reply only if the system tolerates loss', () => {
+  const operations =
+    "operations: { lock: { *program(_, { at }) { yield { ask: [{ to: at, body: { type: 'lock' } }] }; } } }";
+  expect(namesOf(openModule(operations))).not.toContain('lost-replies');
+  expect(namesOf(openModule(`${operations}, tolerates: { loss: true }`))).toContain('lost-replies');
+});
+
 test('a system without a safety check has none', () => {
   expect(namesOf(openSystem({ operations: LEASES.operations }))).toEqual([]);
 });

@@ -53,9 +53,9 @@ const VARIATIONS: readonly ((basis: EdgeBasis) => Edge[])[] = [
 
 /** Servers and Maelstrom's workloads are not bound by the node protocol. Without a safety check, nothing could judge a result. */
 export function hasEdgeScenarios(system: System): boolean {
-  return (
-    requirementsOf(system).some(isOfNodeProtocol) && !system.spec.checks.every((name) => BASIC_CHECKS.includes(name))
-  );
+  const extendsWorkload = system.inheritsScenariosOf !== undefined && system.specifications === undefined;
+  const hasSafetyCheck = system.spec.checks.some((name) => !BASIC_CHECKS.includes(name));
+  return requirementsOf(system).some(isOfNodeProtocol) && !extendsWorkload && hasSafetyCheck;
 }
 
 export function deriveEdgeScenarios(system: System, options: EdgeOptions = {}): EdgeScenario[] {

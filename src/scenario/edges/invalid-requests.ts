@@ -126,6 +126,9 @@ function listValidCalls(basis: EdgeBasis, at: string): EdgeCall[] {
   ];
 }
 
+/** A move means nothing without these. A node may well do without any other argument, such as a memo. */
+const MOVE_ARGUMENTS = ['from', 'to', 'account', 'amount', 'legs'];
+
 /** The mark that says most about a flaw decides. */
 const rankOf = ({ field, flaw }: EdgeMark) => Number(field !== undefined) + Number(flaw !== undefined);
 
@@ -142,7 +145,7 @@ function listFlawedRequests(basis: EdgeBasis, call: EdgeCall, nextTx: () => stri
       const { requirement } = own.findLast((mark) => (mark.flaw ?? flaw) === flaw) ?? {};
       if (requirement === undefined) return [];
       const usual = [ERROR_CODES.malformedRequest.code, ...(isAccount ? [ERROR_CODES.keyDoesNotExist.code] : [])];
-      const isImpossible = field.name !== 'tx' && ['missing', 'negative', 'fractional'].includes(flaw);
+      const isImpossible = MOVE_ARGUMENTS.includes(field.name) && ['missing', 'negative', 'fractional'].includes(flaw);
       const value = makeFlawed(flaw, readFieldPath(sample, field.path));
       return {
         at: call.at,

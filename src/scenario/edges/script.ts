@@ -56,7 +56,8 @@ export function createScript(basis: EdgeBasis, initialBalance = 10): Script {
     move,
     round(at, drawing, options = {}) {
       const [from, to] = ledger?.accounts ?? [];
-      if (ledger !== undefined) move({ from, to, amount: 1 }, { ...options, at });
+      // A system file's generators may never draw this move, so its nodes may reject it as malformed.
+      if (ledger !== undefined) move({ from, to, amount: 1 }, isExact ? { ...options, at } : { at });
       const others = withSourceOperations(basis, [...basis.updates, ...basis.reads]).filter(
         (name) => !isExact || !ledger?.operations.includes(name),
       );

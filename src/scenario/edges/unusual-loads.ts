@@ -1,6 +1,6 @@
 /** Workloads that are unusual in one way: their length, their number of nodes, or what happens to the clients' messages. */
 
-import { CHECKS_OF_ONE_CLIENT } from '../../history/meaning.js';
+import { CHECKS_OF_ONE_CLIENT, meaningOf } from '../../history/meaning.js';
 import {
   buildFirstRequest,
   describeCluster,
@@ -64,15 +64,35 @@ function listRequestTypes(basis: EdgeBasis, operations: readonly string[]): stri
   return [...new Set(calls.flatMap((call) => buildFirstRequest(basis, call, 't')?.type ?? []))];
 }
 
+/** A client that misses a reply may never release a lock, or stop halfway through a program. Only a system that tolerates loss must recover from that. */
+function survivesLostReply({ system: { spec, operations }, isExact }: EdgeBasis, operation: string): boolean {
+  const needsFollowUp = 'program' in operations[operation] || meaningOf(spec, operation) === 'acquire';
+  return isExact || spec.tolerates.loss || !needsFollowUp;
+}
+
 /** Nodes may forward requests and replies to each other, so each fault names a client. */
 export function loseReplies(basis: EdgeBasis): Edge[] {
-  const requests = listRequestTypes(basis, findLedger(basis)?.operations ?? basis.updates);
-  const replies = Object.entries(basis.system.spec.messages).flatMap(([type, { answers = '', alsoAnswers = [] }]) =>
+  const { system, setup, isExact, isSimulated } = basis;
+  const updates = (findLedger(basis)?.operations ?? basis.updates).filter((name) => survivesLostReply(basis, name));
+  const requests = listRequestTypes(basis, updates);
+  const replies = Object.entries(system.spec.messages).flatMap(([type, { answers = '', alsoAnswers = [] }]) =>
     [answers, alsoAnswers].flat().some((request) => requests.includes(request)) ? type : [],
   );
   if (replies.length === 0) return [];
-  // With fewer operations, the reply to every update might be lost, which would leave the run undecided.
-  const load = describeLoad(basis, { clients: CLIENTS.length, operations: 54, amount: [4, 12], redirect: undefined });
+  const load = describeLoad(basis, {
+    clients: CLIENTS.length,
+    // With fewer, the reply to every update might be lost, which would leave the run undecided.
+    operations: 54,
+    amount: [4, 12],
+    redirect: undefined,
+    // Something must show that the system works after the losses.
+    calm: isExact || system.finalRead !== undefined ? undefined : 'all',
+  });
+  // A short timeout saves time, but the operations of a system file may be slow.
+  const keepsTimeout = system.limits?.timeout !== undefined || (isSimulated && system.specifications === undefined);
+  const limits = keepsTimeout ? setup.limits : { ...setup.limits, timeout: '1s' };
+  // No node misses a message, so the final state must be right even if the system does not tolerate loss.
+  const tolerates = isExact ? undefined : { loss: true };
   const faults = replies.flatMap((message) => CLIENTS.map((to) => ({ at: '0ms', loss: 0.3, only: { message, to } })));
   return [
     {
@@ -80,7 +100,7 @@ export function loseReplies(basis: EdgeBasis): Edge[] {
       title: 'replies and refusals are lost',
       comment: 'Clients never learn some results, so later reads must show what became of those requests.',
       requirements: findMarked(basis, 'lost-replies'),
-      keys: { ...load, faults, limits: { ...basis.setup.limits, timeout: '1s' } },
+      keys: { ...load, faults, limits, tolerates },
     },
   ];
 }

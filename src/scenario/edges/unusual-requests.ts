@@ -44,7 +44,8 @@ export function useLargeNumbers(basis: EdgeBasis): Edge[] {
   else
     for (const [round, at] of [...contacts, ...contacts].entries()) script.round(at, { round, offset: LARGE_OFFSET });
   const keys = script.finish();
-  if (!/\d{11}/.test(JSON.stringify(keys.steps))) return [];
+  const hasLargeNumber = /\d{11}/.test(JSON.stringify(keys.steps));
+  if (!hasLargeNumber) return [];
   return [
     {
       name: ledger ? 'large-amounts' : 'large-numbers',
