@@ -18,6 +18,19 @@ export const findUnexplainedRequest = oncePerHistory((history: History): string 
   return undefined;
 });
 
+/** Returns the requests that no operation has, which were waiting for a reply at this event and never got one. The earliest comes first. */
+export function listUnansweredRawRequests(history: History, row: number): { at: unknown; body: unknown }[] {
+  const { args, invoke, end, ending } = clientOperationsOf(history);
+  const isUnanswered = (i: number) =>
+    ending[i] === PENDING || (ending[i] === ENDED_INFO && end[i] > row && !lastRepliesOf(history).has(end[i]));
+  return [...invoke.keys()]
+    .filter((i) => invoke[i] < row && isUnanswered(i))
+    .flatMap((i) => {
+      const { do: name, at, [RAW_BODY_FIELD]: body } = args(i);
+      return name === RAW_OPERATION && body !== undefined && !isHarnessRead(Object(body)) ? { at, body } : [];
+    });
+}
+
 /** Returns the events that send a request which no operation has, and which got a definite error. Such a request has no effect. */
 export function findRejectedRawRequests(history: History): Set<number> {
   const { args } = clientOperationsOf(history);

@@ -1,6 +1,8 @@
+import type { History } from '../../../src/history/history.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
 import { formatIncarnation } from '../../analysis/incarnations.js';
+import { listUnansweredRawRequests } from '../../analysis/raw-requests.js';
 import type { FindingsBuilder } from '../../core/findings.js';
 import { endSentence, step } from '../../core/findings.js';
 import { nameCrash } from './crash-name.js';
@@ -49,8 +51,18 @@ export function onRunEvent(
       kind === 'member-exit' && !isCrashLoop && isAfterFault && CONNECTION_WORDS.test(end) ? SUPERVISOR_HINT : '';
     const name = nameCrash(why);
     lazyViolation({ rule: 'died', ...(name && { name }) }, () => [
-      summary + cause + hint,
+      summary + cause + hint + (kind === 'exit' ? describeRawRequest(history, row) : ''),
       step(`${who} exits without being stopped by the harness`, row),
     ]);
   }
+}
+
+/** A node usually handles its requests in order, so the first that it left unanswered is the likeliest cause. Another node may have forwarded it. */
+function describeRawRequest(history: History, exit: number): string {
+  const node = history.processes[history.process[exit]].participant;
+  const requests = listUnansweredRawRequests(history, exit);
+  const request = requests.find(({ at }) => at === node) ?? requests[0];
+  if (request === undefined) return '';
+  const body = truncateNodeText(JSON.stringify(request.body));
+  return ` The invalid request ${body} to ${request.at} got no reply. Answer a malformed request with error 12, and an unknown type with error 10.`;
 }

@@ -45,6 +45,20 @@ test.each([
   expect(failed).toContain(requirement);
 });
 
+test('lost replies leave no check undecided in a system that does not tolerate loss', async () => {
+  const onlySet = join(folder, 'only-set.yaml');
+  writeFileSync(onlySet, readFileSync(SYSTEM, 'utf8').replace(', ./once.mjs', ''));
+  expect(await conform(onlySet, '--only', 'reference-edge-lost-replies')).toEqual({ code: 0, failed: [] });
+});
+
+test('the report of an exit names the invalid request', async () => {
+  const args = ['run', 'should-edge-invalid', '--system', SYSTEM, '--sim', '--out', join(folder, 'runs')];
+  const { out } = await runCli([...args, ...withBug('trusting')]);
+  expect(out.replace(/\s+/g, ' ')).toMatch(
+    /The invalid request \{[^}]*"type":"note"[^}]*\} to n1 got no reply.*error 12/,
+  );
+});
+
 describe.each(['wrong-code', 'ignores'])('a node with the habit %s', (bug) => {
   test('only gets a warning', async () => {
     const result = await conform(SYSTEM, ...withBug(bug), '--only', 'should-edge-invalid');
