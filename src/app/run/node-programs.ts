@@ -28,9 +28,7 @@ export function ensureProgramsRunnable(scenarios: readonly Scenario[], external:
       if (problem === undefined) continue;
       const { message, suggestion } = problem;
       if (run.where === undefined && isDefinedCommand(definition, run))
-        throw new UsageError(
-          `${isSystemCommand(definition, run) ? 'the node' : 'a mutant'} of ${definition.file ?? definition.name} cannot be started: ${message}.${suggestion === undefined ? '' : ` Did you mean ${suggestion}?`}`,
-        );
+        throw definedProgramError(definition, isSystemCommand(definition, run), problem);
       if (run.where === undefined) throw programFlagError('node', problem);
       const [line, column] = run.where.split(':').map(Number) as [number, number];
       const source = readFileSync(file, 'utf8').split(/\r?\n/)[line - 1];
@@ -76,6 +74,20 @@ function noProgramError({ name, node, spec }: System, id: string): UsageError {
 interface ProgramProblem {
   message: string;
   suggestion: string | undefined;
+}
+
+/** A packed specification names a reference node that it does not contain. */
+function definedProgramError(
+  { file, name }: System,
+  isNode: boolean,
+  { message, suggestion }: ProgramProblem,
+): UsageError {
+  const hint = suggestion === undefined ? '' : ` Did you mean ${suggestion}?`;
+  const problem = `of ${file ?? name} cannot be started: ${message}.${hint}`;
+  if (!isNode) return new UsageError(`a mutant ${problem}`);
+  return new UsageError(
+    (nameOf) => `the node ${problem} To test a node of your own, pass ${nameOf('--node')} COMMAND.`,
+  );
 }
 
 function programFlagError(flag: CommandFlag, { message, suggestion }: ProgramProblem): UsageError {
