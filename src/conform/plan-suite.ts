@@ -2,7 +2,7 @@
 
 import { availableParallelism } from 'node:os';
 import type { AppContext } from '../app/context.js';
-import { listEdgeFiles, saveEdgeFile } from '../app/edge-files.js';
+import { type EdgeFile, listEdgeFiles, saveEdgeFile } from '../app/edge-files.js';
 import type { RunRequest } from '../app/options/run-request.js';
 import { ensureDirectoryWritable } from '../app/reports/output-paths.js';
 import { MAX_PLANNED_RUNS, type PlannedRun, planRuns } from '../app/run/plan-runs.js';
@@ -43,6 +43,8 @@ export interface SelectedScenario extends PlannedRun {
 /** What a suite is planned from, unless scenarios are derived too. */
 export interface SuiteFiles {
   written: Scenario[];
+  /** The edge scenarios among those. One is saved only if it runs. */
+  edges: EdgeFile[];
   baseline: Baseline | undefined;
 }
 
@@ -75,8 +77,8 @@ export function readSuiteFiles(system: System, request: RunRequest): SuiteFiles 
       (nameOf) =>
         `${nameOf('--config')} cannot apply to the scenarios of ${bank}, whose expectations depend on their own settings. Set "config" in a system file instead.`,
     );
-  const written = openConformanceScenarios(system, request);
-  return { written, baseline };
+  const edges = listEdgeFiles(system, request);
+  return { written: openConformanceScenarios(system, request, edges), edges, baseline };
 }
 
 /** Chooses the scenarios of `conform`. A job on workers has the same number of seeds for each. Throws UsageError. */
@@ -84,7 +86,7 @@ export function planSuite(
   system: System,
   request: RunRequest,
   context: AppContext,
-  { written, baseline, isOnWorkers, derivation }: SuiteFiles & { isOnWorkers: boolean; derivation?: Derivation },
+  { written, edges, baseline, isOnWorkers, derivation }: SuiteFiles & { isOnWorkers: boolean; derivation?: Derivation },
 ): PlannedSuite {
   const { host, seeds: usualSeeds } = conformanceScopeOf(request);
   const { scenarios: derived = [], unobserved = [] } = derivation ?? {};
@@ -109,8 +111,7 @@ export function planSuite(
   const listed = [...scenarios, ...unobserved.map(({ name, reason }) => ({ name, skipped: reason }))];
   const plan: ConformancePlan = { system: system.name, spec, userNodes, host, seeds, scenarios: listed };
   const runs = planRuns(selected, request, context, { isRemote: isOnWorkers });
-  for (const edge of listEdgeFiles(system, request))
-    if (selected.some(({ file }) => file === edge.file)) saveEdgeFile(edge);
+  for (const edge of edges) if (selected.some(({ file }) => file === edge.file)) saveEdgeFile(edge);
   const transport = runs[0].scenario.nodes.some(({ run }) => usesStdio(run)) ? 'stdio' : 'nats';
   plan.requirements = planRequirements(system, written).filter((one) => (one.transport ?? transport) === transport);
   if (derivation) plan.derived = { scenarios: derived.map(({ file }) => scenarioNameOf(file)), seeds: fewSeeds };

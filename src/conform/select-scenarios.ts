@@ -31,20 +31,25 @@ import type { ConformanceScenario, SkipReason } from './report/summary.js';
  * Returns the scenarios that `conform` runs for a system: those that it inherits, its edge scenarios and its own. One of its own
  * replaces another of that name. Throws UsageError or ScenarioError.
  */
-export function openConformanceScenarios(system: System, request: EdgeRequest = {}): Scenario[] {
+export function openConformanceScenarios(
+  system: System,
+  request: EdgeRequest = {},
+  edgeFiles = listEdgeFiles(system, request),
+): Scenario[] {
   const open = (file: string, replacement?: System) =>
     openWithSettings(request.config, (config) => openScenario(file, replacement, config));
-  // Several systems may share a folder.
+  // Several systems may share a folder, and the settings need not suit the scenarios of the others.
   const isOwn = ({ definition, expect }: Scenario) => definition === system && !('fail' in expect);
   const own =
     system.file === undefined
       ? conformanceScenarioFiles(system.name).map((file) => open(file))
       : scenarioFilesOf(system)
-          .filter((file) => isOwn(openScenario(file)))
-          .map((file) => open(file));
+          .map((file) => openScenario(file))
+          .filter(isOwn)
+          .map((scenario) => (request.config === undefined ? scenario : open(scenario.file)));
   const inherited = inheritedScenarioFiles(system).map((file) => open(file, system));
   const bankChecks = SYSTEMS[system.inheritsScenariosOf ?? '']?.spec.checks ?? [];
-  const edges = listEdgeFiles(system, request)
+  const edges = edgeFiles
     .filter(({ name }) => own.every(({ file }) => scenarioNameOf(file) !== name))
     .map(({ text, file }) =>
       openWithSettings(request.config, (config) =>
