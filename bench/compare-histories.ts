@@ -1,7 +1,7 @@
 /**
  * `npm run compare -- FOLDER` shows that a change leaves every run as it was. It simulates this checkout's shipped scenarios here
- * and in another built checkout, and compares the histories byte for byte, and the verdicts. It uses only the package's public
- * entry point, so the two may have different source layouts.
+ * and in another built checkout, and compares the histories byte for byte, and the verdicts. Each checkout derives its own edge
+ * scenarios. The runs use only the package's public entry point, so the two may have different source layouts.
  */
 
 import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -10,6 +10,7 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Command } from 'commander';
 import type { run } from '../src/api/exports.js';
+import { listBundledEdgeNames } from '../src/app/edge-files.js';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
 import { parseIntegerOption } from '../test/campaigns/integer-option.js';
 
@@ -66,15 +67,15 @@ function describeDifference(here: Outcome, there: Outcome): string | undefined {
 async function compareHistories(other: string, { only, every, seed }: Options): Promise<void> {
   const runHere = await importRun(PACKAGE_ROOT);
   const runThere = await importRun(other);
-  const files = globSync('scenarios/**/*.yaml', { cwd: PACKAGE_ROOT })
+  const files = [...globSync('scenarios/**/*.yaml', { cwd: PACKAGE_ROOT }), ...listBundledEdgeNames()]
     .filter((file) => only?.some((word) => file.includes(word)) ?? true)
     .sort()
     .filter((_, index) => index % every === 0);
   const counts = { identical: 0, different: 0, skipped: 0 };
   for (const file of files) {
-    const path = join(PACKAGE_ROOT, file);
-    const here = await simulate(runHere, path, seed);
-    const there = await simulate(runThere, path, seed);
+    const scenario = file.endsWith('.yaml') ? join(PACKAGE_ROOT, file) : file;
+    const here = await simulate(runHere, scenario, seed);
+    const there = await simulate(runThere, scenario, seed);
     const difference = describeDifference(here, there);
     // The text of a refusal may name the checkout's own folder.
     if (here.error.length > 0 && there.error.length > 0) counts.skipped++;

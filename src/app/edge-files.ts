@@ -26,16 +26,26 @@ export function listEdgeFiles(system: System, { out = 'runs', sim, config = [] }
   const folder = join(out, 'edges', system.name);
   const options = { isSimulated: sim, config: Object.fromEntries(config.flatMap(parseSettings)) };
   return deriveEdgeScenarios(system, options).map(({ name, comment, document: { scenario: title, ...keys } }) => ({
-    ...{ system: system.name, name, title, file: join(folder, `${name}.yaml`) },
+    system: system.name,
+    name,
+    title,
+    file: join(folder, `${name}.yaml`),
     text: formatScenarioYaml({ scenario: title, system: systemReference(system, folder), ...keys }, [comment]),
   }));
+}
+
+/** Returns `SYSTEM/NAME` for each edge scenario of the built-in systems. */
+export function listBundledEdgeNames(): string[] {
+  return Object.values(SYSTEMS).flatMap((system) =>
+    deriveEdgeScenarios(system).map(({ name }) => `${system.name}/${name}`),
+  );
 }
 
 /** Returns the edge scenarios that `NAME` or `SYSTEM/NAME` stands for: those of `own`, or else of the built-in systems. */
 export function findEdgeFiles(argument: string, own: System | undefined, request: EdgeRequest): EdgeFile[] {
   const [name, owner] = argument.split('/').reverse();
   if (!isEdgeName(name)) return [];
-  const systems = Object.values(SYSTEMS).filter((one) => one.name === (owner ?? one.name));
+  const systems = Object.values(SYSTEMS).filter((one) => owner === undefined || one.name === owner);
   return (own === undefined ? systems : [own])
     .flatMap((system) => listEdgeFiles(system, request))
     .filter((edge) => edge.name === name);

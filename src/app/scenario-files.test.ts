@@ -23,7 +23,15 @@ test('finds bundled scenarios by name', () => {
   expect(resolveScenarioFiles(['mutex-ledger']).length).toBeGreaterThan(30);
 });
 
+test('the name of a bank includes its edge scenarios', () => {
+  const out = join(folder, 'runs');
+  const files = resolveScenarioFiles(['mutex-ledger'], { request: { out } });
+  expect(files).toContain(join(out, 'edges/mutex-ledger/reference-edge-odd-ids.yaml'));
+  expect(resolveRelative([folder])).toEqual(['a.YML', 'b.yaml', 'deep/c.yaml']);
+});
+
 test.each([
+  ['bank/reference-edge-od-ids', 'Did you mean bank/reference-edge-odd-ids?'],
   [`${folder}/*.json`, 'no file matches the pattern'],
   [tmpdir() === folder ? '' : join(folder, 'deep', '..', 'deep', 'none'), 'unknown scenario'],
   ['refrence-contention', 'Did you mean reference-contention?'],

@@ -10,7 +10,7 @@ import { hasEdgeScenarios } from '../scenario/edges/derive-edges.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { formatScenarioYaml } from '../scenario/yaml/writer.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
-import { type EdgeRequest, findEdgeFiles, saveEdgeFile } from './edge-files.js';
+import { type EdgeRequest, findEdgeFiles, listBundledEdgeNames, listEdgeFiles, saveEdgeFile } from './edge-files.js';
 import { createOutputDirectory, writeOutputFile } from './reports/output-paths.js';
 import { UsageError, unknownValueError } from './usage-error.js';
 
@@ -21,7 +21,8 @@ interface ScenarioLookup {
   otherNames?: readonly string[];
   /** The system of `--system`, whose edge scenarios have names too. */
   system?: System | undefined;
-  request?: EdgeRequest;
+  /** Says where edge scenarios are saved. Without it, the name of a system stands only for its files. */
+  request?: EdgeRequest | undefined;
 }
 
 /**
@@ -29,10 +30,7 @@ interface ScenarioLookup {
  * glob such as `tests/*.yaml`, or a bundled name: `reference-contention`, `mutex-ledger/reference-contention` or
  * `mutex-ledger`. Throws UsageError if an argument matches nothing. An edge scenario is saved first.
  */
-export function resolveScenarioFiles(
-  args: readonly string[],
-  { otherNames = [], system, request = {} }: ScenarioLookup = {},
-): string[] {
+export function resolveScenarioFiles(args: readonly string[], lookup: ScenarioLookup = {}): string[] {
   return args.flatMap((arg) => {
     if (existsSync(arg)) return statSync(arg).isDirectory() ? scenarioFilesIn(arg, arg) : [arg];
     if (/[*?{[]/.test(arg)) {
@@ -40,13 +38,13 @@ export function resolveScenarioFiles(
       if (found.length === 0) throw new UsageError(`no file matches the pattern ${arg}.`);
       return found;
     }
-    const edges = findEdgeFiles(arg, system, request);
+    const edges = findEdgeFiles(arg, lookup.system, lookup.request ?? {});
     if (edges.length > 1)
       throw ambiguousNameError(
         arg,
         edges.map((edge) => `${edge.system}/${edge.name}`),
       );
-    return edges.length === 1 ? [saveEdgeFile(edges[0])] : resolveBundled(arg, otherNames);
+    return edges.length === 1 ? [saveEdgeFile(edges[0])] : resolveBundled(arg, lookup);
   });
 }
 
@@ -60,9 +58,9 @@ export function conformanceScenarioFiles(system: string): string[] {
   return bundledScenarioFiles(system).filter((file) => /^(reference|should)-/.test(basename(file)));
 }
 
-/** Whether a file is named like a bank's tests of edge cases, exact replies, peers or a `should`. */
+/** Whether a file is named like a bank's tests of exact replies, peers or a `should`. */
 export function isDetailFile(file: string): boolean {
-  return /^(reference-(edge|must|peer)|should)-/.test(basename(file));
+  return /^(reference-(must|peer)|should)-/.test(basename(file));
 }
 
 /** Returns the scenarios that a system file inherits, except those that one of its own replaces by name, or that do not suit it. */
@@ -84,19 +82,30 @@ export function hasDerivedSuite(system: System): boolean {
   return searchHostOf(system, true).hasCostlyRuns;
 }
 
+function scenarioFolderOf({ file, scenarios = 'scenarios' }: System): string {
+  return relative('', resolve(dirname(file!), scenarios)) || '.';
+}
+
+const isFolder = (path: string) => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+
+/** Returns the files in the scenario folder of a system file, which need not exist. */
+export function listScenarioFolder(system: System): string[] {
+  const folder = scenarioFolderOf(system);
+  return isFolder(folder) ? findYamlFiles(folder).filter((found) => resolve(found) !== system.file) : [];
+}
+
 /** Returns a system's own scenario files. Throws UsageError if there are none, and `conform` has no others for it. */
 export function scenarioFilesOf(system: System): string[] {
-  const { name, file, scenarios = 'scenarios' } = system;
+  const { name, file } = system;
   if (file === undefined) return bundledScenarioFiles(name);
-  const folder = relative('', resolve(dirname(file), scenarios)) || '.';
-  const hasFolder = existsSync(folder) && statSync(folder).isDirectory();
+  const files = listScenarioFolder(system);
   const hasOthers = system.inheritsScenariosOf !== undefined || hasEdgeScenarios(system) || hasDerivedSuite(system);
-  if (hasOthers && (!hasFolder || findYamlFiles(folder).length === 0)) return [];
-  if (!hasFolder)
-    throw new UsageError(
-      `${name} has no scenarios, because there is no folder ${folder}. Create it, and put scenarios with "system: ${systemReference(system, folder)}" in it.`,
-    );
-  return scenarioFilesIn(folder, folder).filter((found) => resolve(found) !== file);
+  if (files.length > 0 || hasOthers) return files;
+  const folder = scenarioFolderOf(system);
+  if (isFolder(folder)) throw emptyFolderError(folder);
+  throw new UsageError(
+    `${name} has no scenarios, because there is no folder ${folder}. Create it, and put scenarios with "system: ${systemReference(system, folder)}" in it.`,
+  );
 }
 
 /**
@@ -124,33 +133,45 @@ export function formatScenarioFor(
   return formatScenarioYaml({ ...(source as object), system: systemReference(definition, folder) }, comment);
 }
 
+/** A saved edge scenario must not pass for one of the user's, which would replace the one that is derived next time. */
 function findYamlFiles(folder: string): string[] {
-  return globSync('**/*.{yaml,yml}', { cwd: folder, caseSensitiveMatch: false, ignore: ['**/node_modules/**'] }).sort();
+  const ignore = ['**/node_modules/**', '**/runs/edges/**'];
+  const names = globSync('**/*.{yaml,yml}', { cwd: folder, caseSensitiveMatch: false, ignore });
+  return names.sort().map((name) => join(folder, name));
 }
 
 function scenarioFilesIn(folder: string, displayName: string): string[] {
   const found = findYamlFiles(folder);
-  if (found.length === 0)
-    throw new UsageError(`${displayName} contains no scenarios (files that end in .yaml or .yml).`);
-  return found.map((file) => join(folder, file));
+  if (found.length === 0) throw emptyFolderError(displayName);
+  return found;
+}
+
+function emptyFolderError(folder: string): UsageError {
+  return new UsageError(`${folder} contains no scenarios (files that end in .yaml or .yml).`);
 }
 
 /** An argument with a file extension is returned unchanged, so that the scenario loader reports the missing file. */
-function resolveBundled(arg: string, otherNames: readonly string[]): string[] {
+function resolveBundled(arg: string, { otherNames = [], system, request }: ScenarioLookup): string[] {
   if (/\.\w+$/.test(arg)) return [arg];
-  if (/^[\w-]+$/.test(arg) && existsSync(join(BUNDLED_SCENARIOS, arg))) return bundledScenarioFiles(arg);
+  if (/^[\w-]+$/.test(arg) && existsSync(join(BUNDLED_SCENARIOS, arg))) {
+    const hasEdges = request !== undefined && Object.hasOwn(SYSTEMS, arg);
+    const edges = hasEdges ? listEdgeFiles(system ?? SYSTEMS[arg], request) : [];
+    return [...bundledScenarioFiles(arg), ...edges.map(saveEdgeFile)];
+  }
   const all = globSync('*/*.yaml', { cwd: BUNDLED_SCENARIOS }).sort();
   const matches = all.filter((file) => file === `${arg}.yaml` || file.endsWith(`/${arg}.yaml`));
   // Scripts rely on short names that the generic bank shares with one other system.
   const preferred = matches.length === 2 ? matches.filter((file) => !file.startsWith('bank/')) : matches;
   if (preferred.length === 1) return [relative('', join(BUNDLED_SCENARIOS, preferred[0]!))];
-  const names = all.map((file) => file.replace('.yaml', ''));
   if (matches.length > 1)
     throw ambiguousNameError(
       arg,
       matches.map((file) => file.replace('.yaml', '')),
     );
-  throw unknownValueError('scenario', arg, [...otherNames, ...names, ...names.map((name) => name.split('/')[1]!)]);
+  const names = [...all.map((file) => file.replace('.yaml', '')), ...listBundledEdgeNames()];
+  const ownEdges = system === undefined ? [] : listEdgeFiles(system).map(({ name }) => name);
+  const shortNames = names.map((name) => name.split('/')[1]!);
+  throw unknownValueError('scenario', arg, [...otherNames, ...ownEdges, ...names, ...shortNames]);
 }
 
 function ambiguousNameError(name: string, choices: readonly string[]): UsageError {

@@ -40,7 +40,8 @@ test('neither expands nor executes the typed text', async () => {
 test.each(['zsh', 'fish'])('the %s script contains commands, flags and names, and is valid syntax', async (shell) => {
   const { code, out } = await runCli(['completion', shell]);
   expect(code).toBe(0);
-  for (const known of ['selftest', 'black-box', 'mutex-ledger/reference-contention']) expect(out).toContain(known);
+  for (const known of ['selftest', 'black-box', 'mutex-ledger/reference-contention', 'bank/reference-edge-odd-ids'])
+    expect(out).toContain(known);
   const script = join(folder, shell);
   writeFileSync(script, out);
   if (existsSync(`/usr/bin/${shell}`)) expect(execFileSync(shell, ['-n', script], { encoding: 'utf8' })).toBe('');

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { Argument, type Command, type Option } from 'commander';
 import { CHECKERS } from '../../../checkers/registry.js';
 import { LEVEL_ALIASES } from '../../../checkers/serializability/levels.js';
+import { listBundledEdgeNames } from '../../app/edge-files.js';
 import { MODEL_NAMES } from '../../app/model-names.js';
 import { SYSTEMS } from '../../banks/registry.js';
 import { NIL_READS } from '../../history/logs/options.js';
@@ -43,6 +44,7 @@ const KNOWN_VALUES: Readonly<Record<string, () => string[]>> = {
     listVisiblePaths(join(PACKAGE_ROOT, 'scenarios'))
       .filter((path) => !path.startsWith('harness'))
       .map((path) => path.replace('.yaml', ''))
+      .concat(listBundledEdgeNames())
       .sort(),
 };
 

@@ -5,7 +5,7 @@ import type { Checker } from '../../../checkers/core/checker.js';
 import { CHECKERS } from '../../../checkers/registry.js';
 import { listEdgeFiles } from '../../app/edge-files.js';
 import { inheritedScenarioFiles, scenarioFilesOf } from '../../app/scenario-files.js';
-import { resolveSystemArgument } from '../../app/system-argument.js';
+import { findSystemFileArgument, resolveSystemArgument } from '../../app/system-argument.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import { SYSTEMS } from '../../banks/registry.js';
 import { isDiffFileHeader, splitMutantDiff } from '../../banks/system/mutant-diff.js';
@@ -18,7 +18,6 @@ import { type TextLayout, wrapText } from '../../report/terminal/layout.js';
 import type { ClientOperation } from '../../run/clients/operation.js';
 import { FAULTS } from '../../run/faults/registry.js';
 import { ownCheckersOf } from '../../run/open-system.js';
-import { isSystemPath } from '../../scenario/system-file/load.js';
 import { alignColumns } from '../../support/display-width.js';
 import { truncateText } from '../../support/format-text.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
@@ -76,7 +75,7 @@ export function printList(
     throw new UsageError('--json applies only to requirements: touchstone list requirements mutex-ledger --json');
   const isFile =
     argument !== undefined &&
-    isSystemPath(argument) &&
+    findSystemFileArgument(argument) !== undefined &&
     !(kind === 'scenarios' && listScenarios().some(([path]) => path === argument));
   const [own, wanted] = isFile ? [resolveSystemArgument(argument), undefined] : [undefined, argument];
   const all = listRows(own);
@@ -221,6 +220,8 @@ function listScenarios(own?: System): string[][] {
     const text = readFileSync(file, 'utf8');
     return [path, truncateText(escapeTerminal(/^scenario:\s*(.*?)\s*$/m.exec(text)?.[1] ?? ''), 80)];
   });
-  const edges = systemsToList(own).flatMap((system) => listEdgeFiles(system));
-  return [...written, ...edges.map(({ system, name, title }) => [`${system}/${name}`, title])];
+  const edges = systemsToList(own)
+    .flatMap((system) => listEdgeFiles(system))
+    .map(({ system, name, title }) => [own === undefined ? `${system}/${name}` : name, title]);
+  return [...written, ...edges];
 }

@@ -30,12 +30,6 @@ export function isGeneratedFile(path: string): boolean {
   return existsSync(path) && lstatSync(path).isFile() && marked.test(readFileSync(path, 'utf8'));
 }
 
-/** Returns the paths of the YAML files in and below a folder, which need not exist. */
-export function listYamlFiles(folder: string): string[] {
-  const names = globSync('**/*.{yaml,yml}', { cwd: folder, ignore: ['**/{node_modules,runs}/**'] });
-  return names.sort().map((name) => join(folder, name));
-}
-
 /** `path` is relative to examples/. */
 export function readExample(path: string): string {
   return readFileSync(join(PACKAGE_ROOT, 'examples', path), 'utf8');

@@ -11,6 +11,7 @@ import type { Requirements } from '../../app/options/run-request.js';
 import { formatOptions } from '../../app/options/run-request.js';
 import { ensureOutputFile } from '../../app/reports/output-kinds.js';
 import { createOutputDirectory } from '../../app/reports/output-paths.js';
+import { findSystemFileArgument } from '../../app/system-argument.js';
 import { UsageError } from '../../app/usage-error.js';
 import { SYSTEMS } from '../../banks/registry.js';
 import type { AddCommand } from '../../cli/command.js';
@@ -23,7 +24,6 @@ import { readLogHead } from '../../history/logs/source.js';
 import { quoteShellWord, stringifySafely } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
 import type { CheckOverrides } from '../../run/check-run.js';
-import { isSystemPath } from '../../scenario/system-file/load.js';
 import { didYouMean } from '../../support/did-you-mean.js';
 import { pluralize } from '../../support/pluralize.js';
 import { type MutantResult, rulesNeverViolated, runSystemMutants } from './run-mutants.js';
@@ -77,7 +77,7 @@ export const addSelftestCommand: AddCommand = (program, console, finish) => {
     .option(...JSON_OPTION)
     .addHelpText('after', HELP)
     .action(async (target: string | undefined, options: Options, command: Command) => {
-      if (target !== undefined && isSystemPath(target)) {
+      if (target !== undefined && findSystemFileArgument(target) !== undefined) {
         const misplaced = HISTORY_FLAGS.find((name) => command.getOptionValueSource(name) === 'cli');
         if (misplaced !== undefined) throw new UsageError(`--${misplaced} does not apply to a system file. Remove it.`);
         return finish(await printSuiteTest(target, options, console));
@@ -96,10 +96,10 @@ const HELP = `
 A mutant is a reference implementation with a planted bug. For a system file, the reference must pass the suite of "conform",
 each of the file's mutants must fail it, and each "must" of its specification needs a scenario and a mutant.
 
-A mutation edits a copy of a history so that it looks as if a
-node or the recorder had a bug. It also updates the events that depend on the edit. "touchstone list mutations" shows which
-rules must detect each mutation. A checker detects it by reporting a violation, or by reporting that its evidence is
-malformed or missing. The report counts the two separately. The history must be a passing Touchstone history.
+A mutation edits a copy of a history so that it looks as if a node or the recorder had a bug. It also updates the events
+that depend on the edit. "touchstone list mutations" shows which rules must detect each mutation. A checker detects it by
+reporting a violation, or by reporting that its evidence is malformed or missing. The report counts the two separately.
+The history must be a passing Touchstone history.
 
 Examples:
   touchstone selftest ./system.yaml

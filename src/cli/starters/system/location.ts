@@ -2,6 +2,7 @@
 
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
+import { listScenarioFolder } from '../../../app/scenario-files.js';
 import { UsageError } from '../../../app/usage-error.js';
 import { SYSTEMS } from '../../../banks/registry.js';
 import type { System } from '../../../banks/system/system.js';
@@ -10,7 +11,7 @@ import { openSystemSource } from '../../../scenario/system-file/source.js';
 import { findFolderContaining, findUpward } from '../../../support/package-root.js';
 import { findSources, kindOfPath } from '../../../support/source-files.js';
 import { readManifest } from '../manifest.js';
-import { listYamlFiles, type Starter } from '../starter.js';
+import type { Starter } from '../starter.js';
 
 export interface SystemLocation {
   /** The system file and its specification, relative to the project. */
@@ -38,7 +39,7 @@ export function locateSystemFile(system: System, folder: string): SystemLocation
       notes: [`${inPlace.path} contains the reference node, so it was not copied. Your CI must find it at that path.`],
     };
 
-  const scenarios = listYamlFiles(system.scenarios ?? join(dirname(file), 'scenarios'));
+  const scenarios = listScenarioFolder(system).map((path) => resolve(path));
   const originals = [...new Set([file, ...(page ? [page] : []), ...listCodeFiles(file, document), ...scenarios])];
   let root = dirname(file);
   while (!originals.every((one) => isWithin(one, root))) root = dirname(root);

@@ -1,6 +1,7 @@
 /** `init --system FILE`: the project of another implementation of a user's system. */
 
 import { join, relative, resolve } from 'node:path';
+import { listScenarioFolder } from '../../../app/scenario-files.js';
 import { UsageError, unknownValueError } from '../../../app/usage-error.js';
 import type { System } from '../../../banks/system/system.js';
 import { traitsOf } from '../../../history/traits.js';
@@ -16,7 +17,6 @@ import { formatConformanceWorkflow, STARTER_LANGUAGES } from '../node.js';
 import {
   GENERATED_MARKER,
   isGeneratedFile,
-  listYamlFiles,
   readIfPresent,
   type Starter,
   type StarterTexts,
@@ -133,7 +133,7 @@ function describeProtocolOf(system: System): ProtocolDescription {
 
 /** Skips invalid ones. After a change to the system file, their author wants the new schema in order to correct them. */
 function openWrittenScenarios(system: System): Scenario[] {
-  return listYamlFiles(system.scenarios ?? join(system.file!, '../scenarios')).flatMap((file) => {
+  return listScenarioFolder(system).flatMap((file) => {
     try {
       return [openScenario(file)].filter(({ definition }) => definition === system);
     } catch (error) {

@@ -10,6 +10,7 @@ import type { Body } from '../../../hosts/node-api/message.js';
 import { keyedRandom } from '../../../hosts/node-api/random.js';
 import { type ClientOperation, stringifyAccounts } from '../../../run/clients/operation.js';
 import { createRunPlacement } from '../../../run/clients/placement.js';
+import { startCoroutine } from '../../../run/clients/session.js';
 import { SystemFileError } from '../../../run/clients/system-file-error.js';
 import type { OperationStep, Scenario } from '../../../scenario/scenario.js';
 import { UNKNOWN_SAMPLE } from './shape.js';
@@ -39,8 +40,7 @@ export function sampleRequests(system: System, workload: Scenario, written: read
     const unknowns = new Map(listReferences(given).map((reference) => [reference, UNKNOWN_SAMPLE]));
     const args = stringifyAccounts(operation, replaceReferences(given, unknowns));
     const client = { at: nodes[0], tx: 'c1-1', memory: {}, placement };
-    if (!('program' in operation)) return [operation.request(args, client.tx, client.memory)];
-    const first = operation.program(args, client).next();
+    const first = startCoroutine(operation, args, client).next();
     return first.done ? [] : (first.value.ask ?? []).map(({ body }) => body);
   }
 
