@@ -137,11 +137,8 @@ function finalBalances(history: History): FinalRead[] {
     const node = String(at);
     const { balances, balance } = operations.ending[i] === ENDED_OK ? operations.result(i) : {};
     const isOneAccount = balance !== undefined && !traitsOf(history.header.spec).hasStandardFinalRead;
-    const read = isFieldMap(balances)
-      ? Object.entries(balances)
-      : isOneAccount
-        ? [[String(account), balance] as const]
-        : [];
+    const ofOneAccount = isOneAccount ? { [String(account)]: balance } : {};
+    const read = Object.entries(isFieldMap(balances) ? balances : ofOneAccount);
     if (read.length === 0 || dumped.has(node)) continue;
     const known = getOrCreate(found, node, () => ({ node, row: -1, balances: new Map() }));
     known.row = operations.end[i]!;

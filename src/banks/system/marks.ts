@@ -85,7 +85,11 @@ function readMark(span: MarkdownSpan, file: string, report: Reporter): Mark | un
     });
   if (name === undefined || level === undefined) return undefined;
   const requirement: Requirement = {
-    ...{ name, level, sentence, link: `${file}#${name}`, rules },
+    name,
+    level,
+    sentence,
+    link: `${file}#${name}`,
+    rules,
     ...(edges && { edges }),
     ...(codes && { codes: codes.map(Number) }),
     ...(transport !== undefined && { transport }),
@@ -97,8 +101,10 @@ function readMark(span: MarkdownSpan, file: string, report: Reporter): Mark | un
 function checkEdge(word: string, report: Reporter): void {
   const { kind, field, flaw } = parseEdgeTarget(word);
   requireOneOf('edge case', kind, EDGE_KINDS, report);
-  if (kind === 'invalid' && flaw !== undefined) requireOneOf('flaw', flaw, FLAWS, report);
-  else if (kind !== 'invalid' && (kind === 'odd-ids' ? flaw : field) !== undefined)
+  const takesFlaw = kind === 'invalid';
+  const takesField = takesFlaw || kind === 'odd-ids';
+  if (takesFlaw && flaw !== undefined) requireOneOf('flaw', flaw, FLAWS, report);
+  else if (flaw !== undefined || (field !== undefined && !takesField))
     report({
       message: `"${word}" has too many parts`,
       expected: 'KIND, odd-ids:FIELD, invalid:FIELD or invalid:FIELD=FLAW',
