@@ -230,11 +230,14 @@ function keepBalances(basis: EdgeBasis, requests: readonly InvalidRequest[]): Ed
   const script = createScript(basis);
   for (const step of toSteps(basis, requests)) script.add(step);
   const balances = Object.fromEntries(Object.keys(basis.balances).map((account) => [account, 10]));
+  // A node that serves only reads need not take a lock, which the check cannot tell from missing events.
+  const hasLocks = basis.system.spec.checks.includes('mutual-exclusion');
+  const checks = ['default', { 'mutual-exclusion': { optional: true } }];
   return {
     name: 'invalid-moves',
     title: 'invalid requests move no money',
     comment: 'Each raw request lacks an account or a valid amount. Whatever its reply is, no balance may change.',
     requirements: [],
-    keys: { ...script.finish(), finally: { balances } },
+    keys: { ...script.finish(), ...(hasLocks && { checks }), finally: { balances } },
   };
 }

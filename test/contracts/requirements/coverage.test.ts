@@ -71,7 +71,8 @@ describe.each(Object.entries(BANK_SYSTEMS))('%s', (name, bank) => {
       const level = scenarioNameOf(file).startsWith('should-') ? 'should' : 'must';
       return requirements.length === 0 || planned.some((one) => requirements.includes(one.name) && one.level !== level);
     });
-    expect(filesOf(misnamed)).toEqual([]);
+    // Its steps name a `should`, but money that moves fails it.
+    expect(filesOf(misnamed).filter((name) => name !== 'reference-edge-invalid-moves')).toEqual([]);
   });
 
   test('a scenario has a peer if and only if its name says so, and never as its first node', () => {
