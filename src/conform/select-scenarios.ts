@@ -192,8 +192,8 @@ export function testsDetails({ file, requirements }: Scenario): boolean {
   return isEdgeName(scenarioNameOf(file)) || (requirements !== undefined && isDetailFile(file));
 }
 
-/** Edge scenarios keep their order, which begins with an ordinary workload, so that an ordinary bug is not filed under a detail. */
-const EDGE_EFFORT = 60;
+/** Edge scenarios follow the written ones in their own order, so that an ordinary bug is not filed under a detail. */
+const EDGE_EFFORT = Number.MAX_SAFE_INTEGER;
 
 /** However short their scenarios are, a new node gets the details right after the basics. */
 function estimateEffort(scenario: Scenario): number {

@@ -331,7 +331,7 @@ describe('list', () => {
   test('filters mutants and scenarios by system', async () => {
     const mutants = await list('mutants', 'paxos-bank');
     expect(mutants.map((line) => line.split(' ')[0])).toEqual(Object.keys(SYSTEMS['paxos-bank']!.mutants));
-    for (const line of await list('scenarios', 'branch-bank')) expect(line).toMatch(/^\S*branch-bank\/\S+\.yaml /);
+    for (const line of await list('scenarios', 'branch-bank')) expect(line).toMatch(/^\S*branch-bank\/\S+ /);
     const { code, err } = await runCli(['list', 'mutants', 'paxos']);
     expect([code, err.length < 1500, err]).toEqual([2, true, expect.stringMatching(/ and \d+ more\.\n$/)]);
   });

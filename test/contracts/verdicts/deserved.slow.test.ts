@@ -8,7 +8,6 @@ import {
   type Project,
   type ProjectDocument,
   runProject,
-  withScenario,
   withSystem,
 } from '../../support/verdicts/project.js';
 import { REGISTER } from '../../support/verdicts/projects.js';
@@ -81,22 +80,18 @@ describe('a check that was not exercised', () => {
       expect([code, (await runCli(['check', history, '--checker', 'causal-order'])).code]).toEqual([3, 3]);
     }));
 
-  // No client reads after its own write.
-  const writerAndReader = [
-    { client: 'c1', do: { put: { value: 1 } } },
-    { client: 'c2', do: { get: {} } },
-  ];
   const listing = (check: unknown): Project => ({
-    ...withSystem(REGISTER, { checks: [...REGISTER.system!.checks!, check] }),
-    scenario: { nodes: { count: 1 }, steps: writerAndReader },
+    ...withSystem(REGISTER, { checks: [...REGISTER.system!.checks!, check], nodeCounts: [1] }),
+    scenario: { nodes: { count: 1 }, steps: [{ put: { value: 1 } }, 'get'] },
+    rules: { 'idle.mjs': "export const always = { never: ({ type }) => { if (type === 'delete') assert(false); } };" },
   });
-  // In real time, no generated search follows the scenarios.
+  // With `--for`, no generated search follows the scenarios.
   test.each<[string, Project, number]>([
-    ['is left out', withScenario(listing('read-your-writes'), { checks: REGISTER.system!.checks! }), 3],
-    ['is optional', listing({ 'read-your-writes': { optional: true } }), 0],
+    ['has nothing to examine', listing('./idle.mjs'), 3],
+    ['is optional', listing({ './idle.mjs': { optional: true } }), 0],
   ])('in any run of a suite, because it %s, gives its exit code', (_, project, code) =>
     inProject(project, async ({ paths }) => {
-      const result = await runCli(['conform', paths.system, '--out', paths.out, '--jobs', '1']);
+      const result = await runCli(['conform', paths.system, '--sim', '--for', '1h', '--out', paths.out, '--jobs', '1']);
       expect([
         result.code,
         (result.out + result.err).replace(/\s+/g, ' ').includes('no run of the suite shows'),

@@ -129,10 +129,9 @@ const CASES: Record<string, VerdictCase> = {
     has: ['violated', 'named-check', 'system.checks[0]', 'sales/'],
     healthy: withScenario(SHOP, { checks: ['protocol'] }),
   },
-  'a check of the system file without work is open': {
+  'a check of the system file without work is a note, if the scenario has its own mix': {
     project: withSystem(TRANSFERS, NEEDS_READS),
-    has: ['open', 'check', 'system.checks[1]', 'read-your-writes'],
-    healthy: withScenario(withSystem(TRANSFERS, NEEDS_READS), { workload: { operations: 30 } }),
+    has: ['note', 'check', 'system.checks[1]', 'read-your-writes'],
   },
   'a check of the scenario without work is open': {
     project: withScenario(TRANSFERS, NEEDS_READS),

@@ -31,6 +31,8 @@ function handle(body, node) {
   if (bug === 'throw' && count % 3 === 0) return { type: 'error', code: 13, text: 'KeyError: 3' };
   if (bug === 'closed' && count > 10) return { ok: false, error: 'database is closed' };
   if (bug === 'mismatch' && body.type === 'cas') return { type: 'error', code: 22 };
+  if (!Object.hasOwn(handlers, body.type)) return { type: 'error', code: 10 };
+  if (body.type === 'put' && body.value === undefined) return { type: 'error', code: 12 };
   return handlers[body.type](body, node);
 }
 
