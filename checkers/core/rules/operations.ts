@@ -1,12 +1,13 @@
 import type { History } from '../../../src/history/history.js';
 import { unwrapResult } from '../../../src/history/references.js';
+import { lastErrorsOf } from '../../analysis/last-errors.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../../analysis/operations.js';
 import type { RuleOperation } from './types.js';
 
 type Fields = Record<string, unknown>;
 
 /** An operation as the runner or a history has it. Times are in ns. */
-export interface RecordedOperation extends Pick<RuleOperation, 'client' | 'at' | 'start' | 'end'> {
+export interface RecordedOperation extends Pick<RuleOperation, 'client' | 'at' | 'start' | 'end' | 'code'> {
   name: string;
   arguments: Fields;
   kind: RuleOperation['outcome'];
@@ -18,6 +19,7 @@ export interface RecordedOperation extends Pick<RuleOperation, 'client' | 'at' |
 /** Returns the operations of a history, indexed like `clientOperationsOf`. */
 export function readRecordedOperations(history: History): RecordedOperation[] {
   const { invoke, end, ending, client, args, result } = clientOperationsOf(history);
+  const errors = lastErrorsOf(history);
   return Array.from(invoke, (row, i) => {
     const { do: name, at = '', intended: _, ...rest } = args(i);
     return {
@@ -25,6 +27,7 @@ export function readRecordedOperations(history: History): RecordedOperation[] {
       arguments: rest,
       kind: ending[i] === ENDED_OK ? 'ok' : ending[i] === ENDED_FAIL ? 'fail' : 'info',
       result: result(i),
+      code: errors.get(i)?.code as RuleOperation['code'],
       client: client(i),
       at: String(at),
       start: history.time[row],
@@ -49,10 +52,20 @@ export function findRealm(rule: object): Realm {
 
 /** Returns a frozen copy, so that one rule cannot change what the next one sees. */
 export function toRuleOperation(recorded: RecordedOperation, realm: Realm): RuleOperation {
-  const { name: type, arguments: args, kind: outcome, result: fields, client, at, start, end } = recorded;
+  const { name: type, arguments: args, kind: outcome, result: fields, client, at, start, end, code } = recorded;
   const result = outcome !== 'ok' ? undefined : unwrapResult(fields);
   const copies = { args: copyFrozen(args, realm), result: copyFrozen(result, realm) };
-  const operation = { type, args, outcome, result, client, at, start: start / 1e6, end: end / 1e6 };
+  const operation = {
+    type,
+    args,
+    outcome,
+    result,
+    client,
+    at,
+    start: start / 1e6,
+    end: end / 1e6,
+    ...(code !== undefined && { code }),
+  };
   return Object.freeze(Object.assign(new realm.Object(), operation, copies)) as RuleOperation;
 }
 

@@ -46,6 +46,8 @@ export interface OperationOf<Type, Args, Outcome, Result> {
   readonly outcome: Outcome;
   /** What the adapter returned, or the fields of the node's reply. It is undefined unless the outcome is `ok`. */
   readonly result: Result;
+  /** The code of the error with which it ended, if any. */
+  readonly code?: number | string | undefined;
   readonly client: string;
   /** The node or member to which the client sent the request. */
   readonly at: string;

@@ -1,6 +1,9 @@
+import { isDefiniteError, isUnavailableCode } from '../../../src/history/error-codes.js';
+import type { History } from '../../../src/history/history.js';
 import { pluralize } from '../../../src/support/pluralize.js';
 import { addressedNodeOf } from '../../analysis/asked-members.js';
 import { nodeAt } from '../../analysis/incarnations.js';
+import { lastErrorsOf } from '../../analysis/last-errors.js';
 import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
 import { type LastingOutage, lastingOutagesOf } from '../../analysis/recovery.js';
 import { describeCalm, faultImpactOf } from '../../core/exercise/faults.js';
@@ -15,6 +18,15 @@ export function checkRecovery(findings: FindingsBuilder, needsEveryNode: boolean
     const isRequired = silentNode === undefined ? !mayBeDeclined : needsEveryNode;
     if (isRequired && outlastsPatience) report(findings, outage);
   }
+}
+
+/** A user's system may have given a code a meaning of its own, such as a full quota. */
+function suggestRefusal(history: History, operation: number): string {
+  const { code } = lastErrorsOf(history).get(operation) ?? {};
+  const mayBeRefusal = history.header.spec.definedAt !== undefined && isDefiniteError(code) && !isUnavailableCode(code);
+  return mayBeRefusal
+    ? `. If error ${code} is a regular refusal, add "errors: {${code}: refused}" to the system file`
+    : '';
 }
 
 function report({ history, violation }: FindingsBuilder, outage: LastingOutage): void {
@@ -37,7 +49,7 @@ function report({ history, violation }: FindingsBuilder, outage: LastingOutage):
   const mayBeFollower = silentNode !== undefined && lastSuccess === undefined && isServed;
   const advice = mayBeFollower
     ? 'It has never replied to one, but another node has. If a node may ignore requests, add "progress: {everyNode: false}" to the checks'
-    : 'If recovery may take longer, raise limits.patience';
+    : `If recovery may take longer, raise limits.patience${suggestRefusal(history, last)}`;
   violation(
     'unrecovered',
     `${what}. ${pluralize(attempts.length, 'attempt')} failed in ${length} ${describeCalm(history)}. ${advice}.`,

@@ -18,7 +18,7 @@ export const EDGE_KINDS = [
 export type EdgeKind = (typeof EDGE_KINDS)[number];
 
 /** What can be wrong with a field of a request. */
-export const FLAWS = ['missing', 'mistyped', 'fractional', 'negative', 'zero', 'empty', 'unknown'] as const;
+export const FLAWS = ['missing', 'mistyped', 'boolean', 'fractional', 'negative', 'zero', 'empty', 'unknown'] as const;
 
 export type Flaw = (typeof FLAWS)[number];
 

@@ -56,6 +56,8 @@ function makeFlawed(flaw: Flaw, valid: unknown): unknown {
   const values = {
     missing: undefined,
     mistyped: ofOtherType,
+    // Python takes it for an integer.
+    boolean: true,
     fractional: 1.5,
     negative: -1,
     zero: 0,
@@ -65,6 +67,11 @@ function makeFlawed(flaw: Flaw, valid: unknown): unknown {
   return values[flaw];
 }
 
+/** Returns the flaws that a mark adds if it names a field, but no flaw. A built-in protocol has a schema that lists them. */
+function listFlawsOfField({ isExact }: EdgeBasis, valid: unknown): Flaw[] {
+  return isExact || typeof valid === 'boolean' ? ['missing', 'mistyped'] : ['missing', 'mistyped', 'boolean'];
+}
+
 /** Returns the flaws that are invalid whatever the specification says. */
 function listCertainFlaws({ name, schema, isRequired, isMoney }: RequestField): Flaw[] {
   // The schemas allow any integer as an amount, because a scenario may send one.
@@ -72,6 +79,7 @@ function listCertainFlaws({ name, schema, isRequired, isMoney }: RequestField): 
   const applies: Record<Flaw, boolean> = {
     missing: isRequired,
     mistyped: schema.type !== undefined,
+    boolean: false,
     fractional: schema.type === 'integer',
     negative: isPositive,
     zero: isPositive,
@@ -139,14 +147,17 @@ function listFlawedRequests(basis: EdgeBasis, call: EdgeCall, nextTx: () => stri
     const names = listArgumentNames(basis.system, call.operation, field.name);
     const own = marks.filter((mark) => mark.field === undefined || names.includes(mark.field));
     const named = own.filter((mark) => mark.field !== undefined);
-    const asked = named.flatMap(({ flaw }): Flaw[] => (flaw === undefined ? ['missing', 'mistyped'] : [flaw as Flaw]));
+    const valid = readFieldPath(sample, field.path);
+    const asked = named.flatMap(({ flaw }): Flaw[] =>
+      flaw === undefined ? listFlawsOfField(basis, valid) : [flaw as Flaw],
+    );
     const isAccount = argumentSchemasOf(basis, call.operation)[field.name]?.format === 'account';
     return [...new Set([...listCertainFlaws(field), ...asked])].flatMap((flaw) => {
       const { requirement } = own.findLast((mark) => (mark.flaw ?? flaw) === flaw) ?? {};
       if (requirement === undefined) return [];
       const usual = [ERROR_CODES.malformedRequest.code, ...(isAccount ? [ERROR_CODES.keyDoesNotExist.code] : [])];
       const isImpossible = MOVE_ARGUMENTS.includes(field.name) && ['missing', 'negative', 'fractional'].includes(flaw);
-      const value = makeFlawed(flaw, readFieldPath(sample, field.path));
+      const value = makeFlawed(flaw, valid);
       return {
         at: call.at,
         body: withFieldPath(buildFirstRequest(basis, call, nextTx()), field.path.split('.'), value),

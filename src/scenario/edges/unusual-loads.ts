@@ -109,18 +109,31 @@ export function loseReplies(basis: EdgeBasis): Edge[] {
 export function repeatRequests(basis: EdgeBasis): Edge[] {
   const moves = findLedger(basis)?.operations ?? [];
   const withTx = basis.updates.filter((name) => !moves.includes(name) && recognizesRetries(basis, name));
-  const faults = listRequestTypes(basis, withTx).flatMap((message) =>
-    CLIENTS.map((from) => ({ at: '0ms', duplicate: 0.5, only: { message, from } })),
+  const types = listRequestTypes(basis, withTx);
+  if (types.length === 0) return [];
+  const describeRepeats = (workload: Fields, fault: Fields) => ({
+    ...describeLoad(basis, { clients: CLIENTS.length, ...workload }),
+    network: NETWORK,
+    faults: types.flatMap((message) => CLIENTS.map((from) => ({ ...fault, only: { message, from } }))),
+    // Only the copies are late, so nothing between the nodes is reordered.
+    tolerates: { duplication: true, reordering: true },
+  });
+  const comment = 'A request with the transaction ID of an earlier one is a retry, and must not take effect again.';
+  const requirements = findMarked(basis, 'retries');
+  const afterWarmUp = (ms: number) => `${basis.warmUpMs + ms}ms`;
+  const soon = describeRepeats({ operations: 60 }, { at: '0ms', duplicate: 0.5 });
+  const late = describeRepeats(
+    { duration: afterWarmUp(7000) },
+    { at: '0ms', for: afterWarmUp(300), duplicate: 1, by: { uniform: ['6s', '6500ms'] } },
   );
-  if (faults.length === 0) return [];
-  const load = describeLoad(basis, { clients: CLIENTS.length, operations: 60 });
   return [
+    { name: 'repeated-requests', title: 'requests arrive twice', comment, requirements, keys: soon },
     {
-      name: 'repeated-requests',
-      title: 'requests arrive twice',
-      comment: 'A request with the transaction ID of an earlier one is a retry, and must not take effect again.',
-      requirements: findMarked(basis, 'retries'),
-      keys: { ...load, network: NETWORK, faults, tolerates: { duplication: true } },
+      name: 'late-repeats',
+      title: 'requests arrive again after hundreds of others',
+      comment,
+      requirements,
+      keys: late,
     },
   ];
 }

@@ -75,6 +75,9 @@ const ODD_IDS = [
   'a ',
   '1',
   '01',
+  // UTF-16 and UTF-8 sort these two differently.
+  '😀',
+  'ｚ',
   '__proto__',
   'constructor',
   'x:"y",\\/z',

@@ -37,6 +37,7 @@ test.each([
   ['folds-case', 'reference-edge-odd-ids', 'any-tx'],
   ['forgets-refs', 'reference-edge-repeated-requests', 'retry'],
   ['rejects-retries', 'reference-edge-repeated-requests', 'one-answer'],
+  ['evicts-refs', 'reference-edge-late-repeats', 'retry'],
   ['sorts-names', 'reference-edge-size-11', 'any-size'],
   ['trusting', 'should-edge-invalid', 'no-exit'],
 ])('the bug %s fails %s', async (bug, scenario, requirement) => {
