@@ -38,3 +38,6 @@ export const NOTABLE_OUTAGES = [
   { attempts: MIN_ATTEMPTS, ns: 1e9 },
   { attempts: 2, ns: 5e9 },
 ];
+
+/** A reply that took this share of the timeout, with no fault to explain that, has waited in a queue. */
+export const SLOW_REPLY_SHARE = 0.25;

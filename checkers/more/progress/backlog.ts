@@ -4,12 +4,14 @@ import { firstAbove } from '../../../src/support/numbers.js';
 import { faultLookupOf } from '../../analysis/fault-lookup.js';
 import { clientOperationsOf, ENDED_INFO, ENDED_OK } from '../../analysis/operations.js';
 import { clientRepliesOf } from '../../analysis/replies.js';
+import { SLOW_REPLY_SHARE } from '../../analysis/thresholds.js';
 
 /**
  * Tells a long queue from a hang. A system with a backlog keeps answering requests that have waited long, and one that hangs answers
  * none. Quick replies show nothing, because a system that has lost one request still gives them to others. So the backlog explains a
  * wait if slow replies came throughout it, with no gap as long as the clients' timeout. The first request of a system that is simply
  * too slow has none before it, and stays a violation. Replies of all nodes count, since nodes may queue for one lock.
+ * A request without any reply waits until the end of the run, which therefore outlasts the queue by a timeout (queue-watch.ts).
  */
 export interface Backlog {
   /** Returns whether it explains a wait between two events. */
@@ -18,9 +20,6 @@ export interface Backlog {
   explainsTimeout(row: number): boolean;
 }
 
-/** A reply is slow if it took this share of the timeout, with no fault to explain that. */
-const SLOW_SHARE = 0.25;
-
 export function findBacklog(history: History): Backlog {
   const { time } = history;
   const { count, invoke, end, ending } = clientOperationsOf(history);
@@ -28,7 +27,7 @@ export function findBacklog(history: History): Backlog {
   for (let i = 0; i < count; i++)
     if (ending[i] === ENDED_INFO && history.why(end[i]) === WHY_TIMEOUT)
       timeout = Math.min(timeout, time[end[i]] - time[invoke[i]]);
-  const replies = timeout === Infinity ? [] : listSlowReplyTimes(history, SLOW_SHARE * timeout);
+  const replies = timeout === Infinity ? [] : listSlowReplyTimes(history, SLOW_REPLY_SHARE * timeout);
   /** For each reply, the time of the last one that follows it without a gap. */
   const lasts = [...replies];
   for (let i = replies.length - 2; i >= 0; i--) if (replies[i + 1] - replies[i] < timeout) lasts[i] = lasts[i + 1];

@@ -30,6 +30,8 @@ export interface SessionPorts {
   started(client: string, incarnation: number): void;
   /** Called when the client crashes. Messages to it are dropped until it restarts. */
   stopped(client: string): void;
+  /** Called when a reply ends an operation that has timed out, or belongs to no running one. */
+  onLateReply?(): void;
   placement: ClientContext['placement'];
   /** Whether a node other than the contacted one may reply, for example the leader to which it forwarded the request. */
   acceptsAnyReplier?: boolean | undefined;
@@ -154,7 +156,10 @@ export function createSession(client: string, timeout: number, ports: SessionPor
       acceptsAnyReplier: ports.acceptsAnyReplier,
       send: (message) => send(orphaned.get(running) ?? incarnation, message),
       after: (ns, action) => ports.schedule(ports.now() + ns, action),
-      done: (ending) => (running === open?.running ? end(ending)() : orphaned.delete(running)),
+      done(ending) {
+        if (running === open?.running) end(ending)();
+        else if (orphaned.delete(running)) ports.onLateReply?.();
+      },
     });
     const { meaning } = operation;
     const finish: typeof done = (completion) =>
@@ -223,6 +228,7 @@ export function createSession(client: string, timeout: number, ports: SessionPor
       // A reply that no running program expects is recorded as delivered but otherwise ignored.
       if (open?.running.receive(message)) return;
       for (const running of orphaned.keys()) if (running.receive(message)) return;
+      ports.onLateReply?.();
     },
     requestingIncarnation: (inReplyTo) => [...orphaned].find(([running]) => running.hasSent(inReplyTo))?.[1],
     isBusy: () => [...orphaned.keys()].some((running) => running.isBusy()),

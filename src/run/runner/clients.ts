@@ -19,6 +19,7 @@ import type { Relay } from '../relay/relay.js';
 import type { UnresolvedTransaction } from './final-reads.js';
 import { createMigrationTracker, type MigrationTracker } from './migration-tracker.js';
 import { isPhaseBefore } from './phase.js';
+import { createQueueWatch, type QueueWatch } from './queue-watch.js';
 import type { RunContext } from './run-context.js';
 
 /** The clients of a run, and the bookkeeping of their operations. */
@@ -37,6 +38,7 @@ export interface RunClients {
   readonly finalReads: readonly RecordedOperation[];
   readonly results: EarlierResults;
   readonly migrations: Pick<MigrationTracker, 'transfers' | 'accounts'>;
+  readonly queue: Pick<QueueWatch, 'idleAt'>;
   /** Returns the number of operations in progress, including the harness's. */
   openCount(): number;
   /** Returns the number of operations that the scenario's clients have completed. */
@@ -70,6 +72,7 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
   const unresolved: UnresolvedTransaction[] = [];
   const acknowledged = new Map<string, number>();
   const migrations = createMigrationTracker(run);
+  const queue = createQueueWatch(run.host.now, run.scenario.limits.timeout);
   const ended: RecordedOperation[] = [];
   const finalReads: RecordedOperation[] = [];
   const { isComplete, mayLag, createCatchUpReader, requestsFor } = run.system.finalRead ?? {};
@@ -106,7 +109,8 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
   function createTrackedSession(client: string): ClientSession {
     const isHarness = client === harness;
     const session =
-      processes.get(client) ?? createBuiltInSession(run, relay, client, isHarness ? nextHarnessMsgId : undefined);
+      processes.get(client) ??
+      createBuiltInSession(run, relay, queue, client, isHarness ? nextHarnessMsgId : undefined);
     const isAuxiliary = isAuxiliaryClient(run.scenario, client);
     const activePhase = isHarness ? 'final reads' : 'working';
     const tracked: ClientSession = {
@@ -131,6 +135,7 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
         session.perform(timed, (completion) => {
           openCount--;
           if (completion !== undefined) options.onCompletion(request.name, completion);
+          if (completion !== undefined) queue.onCompletion(completion, start);
           if (run.scenario.workload === undefined || isAuxiliary || sources.has(request.name))
             results.remember(request.name, completion, request.name, userOfArguments(request.arguments));
           if (!isHarness && !isAuxiliary) completedCount++;
@@ -170,6 +175,7 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
     finalReads,
     results,
     migrations,
+    queue,
     openCount: () => openCount,
     completedCount: () => completedCount,
     successCount: () => successCount,
@@ -178,7 +184,13 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
   };
 }
 
-function createBuiltInSession(run: RunContext, relay: Relay, client: string, nextMsgId?: () => number): ClientSession {
+function createBuiltInSession(
+  run: RunContext,
+  relay: Relay,
+  queue: QueueWatch,
+  client: string,
+  nextMsgId?: () => number,
+): ClientSession {
   relay.started(client, 1);
   const { timeout, patience = timeout } = run.scenario.limits;
   return createSession(client, client === harnessOf(run.header) ? patience : timeout, {
@@ -191,6 +203,7 @@ function createBuiltInSession(run: RunContext, relay: Relay, client: string, nex
     },
     started: relay.started,
     stopped: relay.stopped,
+    onLateReply: queue.onLateReply,
     placement: run.placement.of(client),
     acceptsAnyReplier: traitsOf(run.system.spec).acceptsAnyReplier,
     nextMsgId,

@@ -1,5 +1,6 @@
 import type { Resharder } from '../../banks/system/resharding.js';
 import { ADMIN_CLIENT, GIVEN_CLIENT } from '../../history/event.js';
+import { traitsOf } from '../../history/traits.js';
 import { findMigrationOperation } from '../clients/migration.js';
 import { createProbeInterpreter } from '../drivers/calm-replies.js';
 import type { DriverContext, RunPorts } from '../drivers/driver.js';
@@ -139,11 +140,22 @@ function findLastArrival({ run: { scenario, host }, components }: ActiveRun): nu
   return Math.min(components.relay.latestDue(), host.kind === 'sim' ? Infinity : host.now() + scenario.limits.settle);
 }
 
-function settle(active: ActiveRun, lastArrival = findLastArrival(active)): void {
+/** Returns until when to wait for the replies that a queue may owe. A fault excuses them anyway, and so do some systems. */
+function findQueueEnd({ run, components }: ActiveRun): number {
+  const { hasAdapterErrors, toleratesErrors } = traitsOf(run.system.spec);
+  return run.firedFaults.size > 0 || hasAdapterErrors || toleratesErrors ? 0 : components.clients.queue.idleAt();
+}
+
+function settle(
+  active: ActiveRun,
+  lastArrival = findLastArrival(active),
+  queueDeadline = active.run.host.now() + active.run.scenario.limits.settle,
+): void {
   const { host } = active.run;
   awaitRunSettled(active, (inTime) => {
     if (active.run.phase() !== 'settling') return;
-    if (inTime && host.now() < lastArrival) return void host.schedule(lastArrival, () => settle(active, 0));
+    const resumeAt = Math.max(lastArrival, Math.min(findQueueEnd(active), queueDeadline));
+    if (inTime && host.now() < resumeAt) return void host.schedule(resumeAt, () => settle(active, 0, queueDeadline));
     const proceed = () => {
       recordSettled(active, inTime);
       active.run.advanceTo('final reads');
