@@ -88,13 +88,18 @@ function findUnmetSteps(scenario: Scenario, history: History, stopped: boolean):
 
 /** Reports the `probe` steps of each node that has not replied to its last `init`. */
 function findUnansweredProbes({ steps = [] }: Scenario, history: History): UnmetExpectation[] {
-  const findLast = (type: string, isOfNode: (row: number) => boolean) =>
-    rowsOfKind(history, 'relay', 'send').findLast((row) => history.type[row] === history.typeOf(type) && isOfNode(row));
-  return steps.flatMap((step) => {
-    if (!('probe' in step)) return [];
+  const probes = steps.filter((step) => 'probe' in step);
+  if (probes.length === 0) return [];
+  const mapLastSends = (type: string, nodeOf: (row: number) => string) => {
+    const rows = rowsOfKind(history, 'relay', 'send').filter((row) => history.types[history.type[row]] === type);
+    return new Map(Array.from(rows, (row) => [nodeOf(row), row]));
+  };
+  const inits = mapLastSends('init', (row) => history.participants[history.to[row]]);
+  const replies = mapLastSends('init_ok', (row) => nodeAt(history, row));
+  return probes.flatMap((step) => {
     const { probe: node, ...source } = step;
-    const init = findLast('init', (row) => history.participants[history.to[row]] === node) ?? -1;
-    const reply = findLast('init_ok', (row) => nodeAt(history, row) === node) ?? -1;
+    const init = inits.get(node) ?? -1;
+    const reply = replies.get(node) ?? -1;
     return reply < init ? [{ ...source, summary: `${node} did not reply to a repeated init`, events: [init] }] : [];
   });
 }

@@ -5,7 +5,7 @@ import type { History } from '../history/history.js';
 import { isFieldMap } from '../history/rename.js';
 import { traitsOf } from '../history/traits.js';
 import type { ExpectedFinalState } from '../scenario/scenario.js';
-import { getOrCreate } from '../support/collections.js';
+import { getOrCreate, groupByKey } from '../support/collections.js';
 import { joinWithAnd, joinWithOr, truncateText } from '../support/format-text.js';
 import type { UnmetExpectation } from './result.js';
 import { formatValueRule, matchesValueRule } from './value-rule.js';
@@ -74,7 +74,7 @@ function compareAccounts(
       ({ balances }) => balances.has(account) && !matchesValueRule(rule, balances.get(account)),
     );
     if (wrong.length === 0) return [];
-    const byValue = groupBy(wrong, ({ balances }) => formatValue(balances.get(account)));
+    const byValue = groupByKey(wrong, ({ balances }) => formatValue(balances.get(account)));
     const found = [...byValue].map(([value, nodes]) => `${value} on ${formatList(nodes.map(({ node }) => node))}`);
     const summary = `the final balance of account ${account} is ${formatList(found)}; expected ${formatValueRule(rule)}`;
     return [{ where, summary, events: wrong.map(({ row }) => row) }];
@@ -85,16 +85,20 @@ function compareAccounts(
 function compareStates(alternatives: readonly ExpectedFinalState[], reads: readonly FinalRead[]): UnmetExpectation[] {
   const wrong = reads.filter(({ balances }) => !alternatives.some((state) => isMet(state, balances)));
   const named = [...new Set(alternatives.flatMap(({ balances }) => Object.keys(balances)))];
+  const ranks = new Map(named.map((account, rank) => [account, rank]));
   const formatState = (values: [string, string][]) =>
     `{${formatList(
       values.map(([name, value]) => `${name}: ${value}`),
       (words) => words.join(', '),
     )}}`;
-  const byState = groupBy(wrong, ({ balances }) => {
+  const byState = groupByKey(wrong, ({ balances }) => {
     const held = named.filter((account) => balances.has(account));
     const expected = alternatives.map(({ balances: rules }) =>
       formatState(
-        held.filter((name) => Object.hasOwn(rules, name)).map((name) => [name, formatValueRule(rules[name]!)]),
+        Object.keys(rules)
+          .filter((name) => balances.has(name))
+          .sort((a, b) => ranks.get(a)! - ranks.get(b)!)
+          .map((name) => [name, formatValueRule(rules[name]!)]),
       ),
     );
     const found = formatState(held.map((name) => [name, formatValue(balances.get(name))]));
@@ -145,12 +149,6 @@ function finalBalances(history: History): FinalRead[] {
     for (const [name, value] of read) known.balances.set(name, value);
   }
   return [...found.values()];
-}
-
-function groupBy<T>(all: readonly T[], keyOf: (one: T) => string): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
-  for (const one of all) groups.set(keyOf(one), [...(groups.get(keyOf(one)) ?? []), one]);
-  return groups;
 }
 
 /** Limits that keep messages short: items per list, and characters per value. */

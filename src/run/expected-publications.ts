@@ -5,9 +5,11 @@ import { nodeAt } from '../../checkers/analysis/incarnations.js';
 import { NODE_KINDS } from '../history/event.js';
 import type { History } from '../history/history.js';
 import type { ExpectedPublications } from '../scenario/scenario.js';
+import { getOrCreate, groupByKey } from '../support/collections.js';
 import { joinWithAnd, truncateText } from '../support/format-text.js';
 import { pluralize } from '../support/pluralize.js';
 import type { UnmetExpectation } from './result.js';
+import { createRowSelector, type RowSelector } from './row-selector.js';
 import { formatAllowed, readBodyField } from './step-results.js';
 import { formatValueRule, matchesValueRule } from './value-rule.js';
 
@@ -16,47 +18,70 @@ const OPTIONAL_FIELDS = ['clock', 'vclock'];
 const MAX_VALUE_LENGTH = 60;
 
 export function findUnmetPublications(emits: readonly ExpectedPublications[], history: History): UnmetExpectation[] {
+  if (emits.length === 0) return [];
+  const reporters = listReporters(history);
+  const selectRows = createPublicationSelector(history);
+  // Many entries may select the same publications.
+  const bodies = new Map<number, Body>();
+  const bodyOf = (row: number) => getOrCreate(bodies, row, () => history.body(row));
   return emits.flatMap((expected) => {
     const { pattern, where, requirement } = expected;
-    if ('event' in pattern && !reportsEvents(history, pattern.node)) return [];
-    const rows = selectRows(expected, history);
-    const unmet = findWrongValue(expected, rows, history) ?? findWrongCount(expected, rows);
+    if ('event' in pattern && (pattern.node === undefined ? reporters.size === 0 : !reporters.has(pattern.node)))
+      return [];
+    const rows = selectRows(expected);
+    const unmet = findWrongValue(expected, rows, history, bodyOf) ?? findWrongCount(expected, rows);
     return unmet === undefined ? [] : [{ ...unmet, where, ...(requirement !== undefined && { requirement }) }];
   });
 }
 
-/** Whether the node, or any node, reports local events. Order evidence and the other built-in kinds do not count. */
-function reportsEvents(history: History, node: string | undefined): boolean {
+/** Returns the nodes that report local events. Order evidence and the other built-in kinds do not count. */
+function listReporters(history: History): Set<string> {
   const kinds = history.kinds.filter(({ v, k }) => v === 'node' && !Object.hasOwn(NODE_KINDS, k));
-  return kinds.some(({ k }) => rowsOfKind(history, 'node', k).some((row) => isAt(history, row, node)));
+  return new Set(kinds.flatMap(({ k }) => Array.from(rowsOfKind(history, 'node', k), (row) => nodeAt(history, row))));
 }
 
-function isAt(history: History, row: number, node: string | undefined): boolean {
-  return node === undefined || nodeAt(history, row) === node;
+/** The columns of a publication are `from`, `to`, and the fields of its body after this prefix. */
+const BODY_COLUMN = 'body.';
+
+function createPublicationSelector(history: History): (expected: ExpectedPublications) => number[] {
+  const sends = groupByKey(rowsOfKind(history, 'relay', 'send'), (row) => history.types[history.type[row]]);
+  const selectors = new Map<string, RowSelector>();
+  function readColumn(row: number, column: string): unknown {
+    if (column === 'from') return nodeAt(history, row);
+    if (column === 'to') return history.participants[history.to[row]];
+    return readBodyField(history.body(row), column.slice(BODY_COLUMN.length));
+  }
+  return ({ pattern, having }) => {
+    const isEvent = 'event' in pattern;
+    const select = getOrCreate(selectors, isEvent ? `event ${pattern.event}` : `message ${pattern.message}`, () =>
+      createRowSelector(
+        isEvent ? [...rowsOfKind(history, 'node', pattern.event)] : (sends.get(pattern.message!) ?? []),
+        readColumn,
+      ),
+    );
+    const ends = Object.entries(isEvent ? { from: pattern.node } : { from: pattern.from, to: pattern.to });
+    return select([
+      ...ends.flatMap(([column, name]) => (name === undefined ? [] : [[column, { equals: name }] as const])),
+      ...Object.entries(having).map(([field, rule]) => [BODY_COLUMN + field, rule] as const),
+    ]);
+  };
 }
 
-function selectRows({ pattern, having }: ExpectedPublications, history: History): number[] {
-  const rows =
-    'event' in pattern
-      ? rowsOfKind(history, 'node', pattern.event).filter((row) => isAt(history, row, pattern.node))
-      : rowsOfKind(history, 'relay', 'send').filter(
-          (row) =>
-            history.types[history.type[row]] === pattern.message &&
-            isAt(history, row, pattern.from) &&
-            (pattern.to === undefined || history.participants[history.to[row]] === pattern.to),
-        );
-  return [...rows].filter((row) =>
-    Object.entries(having).every(([name, rule]) => matchesValueRule(rule, readBodyField(history.body(row), name))),
-  );
-}
-
+type Body = Record<string, unknown>;
 type Mismatch = Pick<UnmetExpectation, 'summary' | 'events'>;
 
-function findWrongValue(expected: ExpectedPublications, rows: number[], history: History): Mismatch | undefined {
+function findWrongValue(
+  expected: ExpectedPublications,
+  rows: number[],
+  history: History,
+  bodyOf: (row: number) => Body,
+): Mismatch | undefined {
+  const rules = Object.entries(expected.expect);
+  if (rules.length === 0) return undefined;
   for (const row of rows) {
-    const body = history.body(row);
+    const body = bodyOf(row);
     const isOmitted = (field: string) => OPTIONAL_FIELDS.includes(field) && body[field] === undefined;
-    const wrong = Object.entries(expected.expect).filter(
+    const wrong = rules.filter(
       ([name, rule]) => !isOmitted(name.split('.')[0]) && !matchesValueRule(rule, readBodyField(body, name)),
     );
     if (wrong.length === 0) continue;
