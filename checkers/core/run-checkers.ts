@@ -39,7 +39,7 @@ export function findChecker({ name, custom }: Pick<CheckerRequest, 'name' | 'cus
 
 /**
  * Runs the requested checkers on a history and returns their verdicts in the same order. Throws CheckerError, before
- * running any checker, if a request is invalid. `onProgress` is called before each checker starts.
+ * running any checker, if a request is invalid. `onProgress` is called before each checker starts, and after the last.
  */
 export function runCheckers(
   history: History,
@@ -56,6 +56,7 @@ export function runCheckers(
     const { certificate: _, exerciseWith: _lines, remedy: _remedy, ...rest } = verdict;
     return { ...rest, verdict: 'unknown', reason: 'precondition', why: 'a member bypassed its proxy', violations: [] };
   });
+  onProgress?.('preparing the verdict and the report');
   return nameDamageFirst(history, verdicts);
 }
 

@@ -1,9 +1,9 @@
 import { type BoardState, ERASE_LINE } from './board.js';
 
-/** A command that ends sooner prints no progress to a log. */
-export const FIRST_LINE_MS = 5000;
-/** The time between the lines of one phase doubles up to this. */
-const MAX_LOG_INTERVAL_MS = 30_000;
+/** A command that ends sooner prints no progress to a log. With the start of Node.js and a late tick, a silence stays below 5 s. */
+export const FIRST_LINE_MS = 4500;
+/** The time between consecutive lines of one phase. */
+const LOG_INTERVAL_MS = 9000;
 const REDRAW_MS = 1000;
 /** A status that has not changed for this long gets its age, which shows that the command is alive. */
 const STALE_MS = 2000;
@@ -12,14 +12,15 @@ export const ELAPSED_COLUMNS = ' (9999 s)'.length;
 
 /** Returns a function to call several times a second. It returns the text to print now, and records that in `state`. */
 export function createProgressSchedule(): (state: BoardState, now: number) => string {
-  let logged: { label: string; intervalMs: number } | undefined;
+  let logged: { label: string; at: number } | undefined;
 
   function takeStatus(state: BoardState, now: number): string {
     if (state.status === undefined) return '';
-    const { label, line, shownAt, isTerminal, logIntervalMs = MAX_LOG_INTERVAL_MS } = state.status;
-    const intervalMs = Math.min(label === logged?.label ? 2 * logged.intervalMs : FIRST_LINE_MS, logIntervalMs);
+    const { label, line, shownAt, isTerminal, logIntervalMs = LOG_INTERVAL_MS } = state.status;
+    const isRepeated = label === logged?.label && state.printedAt === logged.at;
+    const intervalMs = isRepeated ? logIntervalMs : FIRST_LINE_MS;
     if (now - state.printedAt < (isTerminal ? REDRAW_MS : intervalMs)) return '';
-    logged = { label, intervalMs };
+    logged = { label, at: now };
     state.printedAt = now;
     state.isDrawn = isTerminal;
     const text = now - shownAt < STALE_MS ? line : `${line} (${Math.floor((now - shownAt) / 1000)} s)`;

@@ -45,20 +45,29 @@ function fakeConsole(columns?: number, env = {}) {
 const PILOT = { label: 'pilot runs', text: 'run 1' };
 
 test.each<Parameters<typeof fakeConsole>>([[undefined], [80, { TERM: 'dumb' }]])(
-  'a log gets ever rarer lines, and a new phase soon (%#)',
+  'a log gets a line at least every ten seconds, and a new phase sooner (%#)',
   (...args) => {
     const { console, written, wait } = fakeConsole(...args);
     const end = showActivity(console, PILOT);
-    wait(96);
+    wait(33);
     end();
     createProgressLine(console).show('shrinking', '9 operations');
     wait(4);
     expect(written).toEqual([
-      ...[5, 15, 35, 65, 95].map((seconds) => `pilot runs: run 1 (${seconds} s)\n`),
-      'shrinking: 9 operations (4 s)\n',
+      ...[4, 13, 22, 31].map((seconds) => `pilot runs: run 1 (${seconds} s)\n`),
+      'shrinking: 9 operations (3 s)\n',
     ]);
   },
 );
+
+test('the first line of every silence comes within five seconds', () => {
+  const { console, written, wait } = fakeConsole();
+  showActivity(console, PILOT);
+  wait(60);
+  console.out('result\n');
+  wait(5);
+  expect(written.slice(-2)).toEqual(['result\n', 'pilot runs: run 1 (64 s)\n']);
+});
 
 test('a series of short phases is not silent, unless it prints results', () => {
   for (const [result, lines] of [
@@ -84,7 +93,7 @@ test.each([
   const { console, written, wait } = fakeConsole();
   const block = () => wait(6);
   await runCommandLine(args, { ...console, out: block, err: block });
-  expect(written[0]).toBe(`${args[0]}: working (5 s)\n`);
+  expect(written[0]).toBe(`${args[0]}: working (4 s)\n`);
   written.length = 0;
   wait(60);
   expect(written).toEqual([]);
@@ -94,7 +103,7 @@ test('a short command prints nothing', () => {
   const { console, ticker, written, wait } = fakeConsole();
   createProgressLine(console).show('contention', '3 operations');
   ticker.setNotice('found\n');
-  wait(4.5);
+  wait(4);
   ticker.setNotice(undefined);
   expect(written).toEqual([]);
 });
@@ -131,17 +140,17 @@ test('a line ends with the detail of this process, or else of the worker that ha
   ticker.setDetail('seed 2 at 1 s', fast);
   wait(4);
   ticker.setDetail('seed 1 at 3 s', slow);
-  wait(10);
+  wait(9);
   ticker.setDetail('seed 9 at 0 s');
-  wait(20);
+  wait(1);
   ticker.setDetail(undefined);
   ticker.setDetail(undefined, slow);
-  wait(31);
+  wait(18);
   expect(written.map((line) => line.replace('pilot runs: run 1; ', ''))).toEqual([
     'seed 1 at 3 s\n',
     'seed 9 at 0 s\n',
-    'seed 2 at 1 s (35 s)\n',
-    'seed 2 at 1 s (65 s)\n',
+    'seed 2 at 1 s (22 s)\n',
+    'seed 2 at 1 s (31 s)\n',
   ]);
 });
 
