@@ -55,3 +55,10 @@ test('ignores other log lines', () => {
   );
   expect(reported).toEqual([]);
 });
+
+test.each(['authentication error - User ""', '"a" - authentication error - User "n1.1"'])('reports %s', (text) => {
+  const reported: BrokerClientError[] = [];
+  const monitor = createPermissionMonitor((clientError) => reported.push(clientError));
+  monitor.onLogLine(`[7] 2026/12/18 04:40:27.811349 [ERR] 127.0.0.1:5 - cid:6 - ${text}`);
+  expect(reported).toMatchObject([{ kind: 'login-refused', user: '' }]);
+});

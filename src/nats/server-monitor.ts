@@ -7,6 +7,8 @@ import { RUN_ACCOUNT } from './server-config.js';
 export const CONNECT_EVENTS_SUBJECT = `$SYS.ACCOUNT.${RUN_ACCOUNT}.CONNECT`;
 export const DISCONNECT_EVENTS_SUBJECT = `$SYS.ACCOUNT.${RUN_ACCOUNT}.DISCONNECT`;
 
+const REFUSED_LOGIN = /^[^"]* - cid:\d+ - (?:.* - )?authentication error\b/;
+
 /** Attributes permission violations to users. The log gives the connection id, and a connect event gives its user. */
 export interface PermissionMonitor {
   /** Handles a line of the server's log. */
@@ -21,6 +23,7 @@ export function createPermissionMonitor(report: (clientError: BrokerClientError)
   const early = new Map<number, PermissionViolation[]>();
   return {
     onLogLine(line) {
+      if (REFUSED_LOGIN.test(line)) report({ kind: 'login-refused', user: '', detail: 'a client failed to log in' });
       const violation = parseViolation(line);
       if (violation === undefined) return;
       const { connection, clientError } = violation;

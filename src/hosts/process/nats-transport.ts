@@ -52,6 +52,7 @@ export async function openNatsTransport(
     throw error;
   });
   broker.onClientError((error) => {
+    if (error.kind === 'login-refused') for (const ofNode of connections.values()) ofNode.at(-1)?.noteRefusedLogin();
     const owner = parseIncarnationUser(error.user);
     // A node on an unreachable machine looks like a slow consumer.
     if (owner === undefined || machines.get(owner.node)?.isOverdue()) return;

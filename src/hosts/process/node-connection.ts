@@ -2,7 +2,7 @@ import type { Broker } from '../../nats/broker.js';
 import type { NatsClient } from '../../nats/client.js';
 import { inSubject } from '../../nats/subjects.js';
 import type { ExitStatus } from '../host.js';
-import { hintAtStdio } from '../stdio/transport-hints.js';
+import { hintAtStdio, LOGIN_HINT } from '../stdio/transport-hints.js';
 import { type Batcher, createBatcher, joinMessages } from './batch.js';
 import type { IncarnationHandle } from './incarnation-handle.js';
 import type { NodeLauncher } from './node-launcher.js';
@@ -18,6 +18,8 @@ export interface NodeConnection extends IncarnationHandle {
   readonly isEnded: boolean;
   /** Sends later deliveries in batches. Call it when the incarnation has published one. */
   enableBatches(): void;
+  /** Call when the broker has refused the login of any client. */
+  noteRefusedLogin(): void;
   /** Counts the bytes of a publication from the node, for flow control. */
   received(bytes: number): void;
 }
@@ -62,6 +64,7 @@ export function launchNode(
   let isEnded = false;
   let opened = false;
   let hasSubscribed = false;
+  let wasLoginRefused = false;
   /** The end of stderr, if the process has exited with an error. */
   let failure: string | undefined;
   /** Deliveries that wait for the node to subscribe. Undefined once it has. */
@@ -106,7 +109,13 @@ export function launchNode(
       unreadBytes += bytes;
       if (unreadBytes > MAX_UNREAD_BYTES) catchUp();
     },
-    explainMissingReply: () => (hasSubscribed ? undefined : hintAtStdio(failure !== undefined, failure ?? '')),
+    noteRefusedLogin() {
+      wasLoginRefused = true;
+    },
+    explainMissingReply() {
+      if (hasSubscribed) return undefined;
+      return wasLoginRefused ? LOGIN_HINT : hintAtStdio(failure !== undefined, failure ?? '');
+    },
     pause(paused) {
       holdDeliveries(paused);
       process?.pause(paused);

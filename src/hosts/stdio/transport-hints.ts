@@ -12,6 +12,10 @@ const REPLY_HINT = 'Do not use NATS reply subjects: publish each reply to <TOUCH
 export const STDIO_HINT =
   'If it reads stdin and writes stdout, pass --transport stdio, or set "transport: stdio" beside its command';
 
+/** A refused client has no identity, so in real time it may have been another node. */
+export const LOGIN_HINT =
+  'The broker refused a login. A node must connect with TOUCHSTONE_NATS_USER and TOUCHSTONE_NATS_PASSWORD';
+
 /** Completes a sentence whose subject is the node. */
 export function describeClientError({ kind, subject, detail }: BrokerClientError): string {
   if (kind === 'publish-refused' && subject?.startsWith(probeInbox(''))) return `${detail}. ${REPLY_HINT}`;

@@ -1,5 +1,5 @@
 import { constants } from 'node:os';
-import { hintAtStdio } from '../../../hosts/stdio/transport-hints.js';
+import { hintAtStdio, LOGIN_HINT } from '../../../hosts/stdio/transport-hints.js';
 import { addIfAbsent } from '../../../support/collections.js';
 import { findSharedCore } from '../../../support/shared-core.js';
 import { type Frame, integerArgument } from '../lockstep/frames.js';
@@ -66,8 +66,10 @@ function createBrokerTransport({ output }: LinkedNode, broker: NodeBroker): Link
   return {
     deliver: (delivery, bytes) => broker.deliver(delivery, bytes),
     readStdout: (frame) => output.print(output.decode(frame)),
-    explainMissingReply: (hasFailed) =>
-      broker.hasSubscribed() ? undefined : hintAtStdio(hasFailed, output.log.tail()),
+    explainMissingReply(hasFailed) {
+      if (broker.hasSubscribed()) return undefined;
+      return broker.hasRefusedLogin() ? LOGIN_HINT : hintAtStdio(hasFailed, output.log.tail());
+    },
   };
 }
 

@@ -26,6 +26,7 @@ export interface NodeBroker {
   /** Deliveries wait until the node has subscribed. */
   deliver(delivery: number, payload: Uint8Array): void;
   hasSubscribed(): boolean;
+  hasRefusedLogin(): boolean;
 }
 
 const ADDRESS = { host: '127.0.0.1', port: SIMULATED_BROKER_PORT };
@@ -33,7 +34,8 @@ const LINE_END = Buffer.from('\r\n');
 
 export function createNodeBroker(context: IncarnationContext, receive: (input: SocketInput) => void): NodeBroker {
   const { node, incarnation } = context;
-  const router = createNodeRouter(context);
+  let hasRefusedLogin = false;
+  const router = createNodeRouter(context, () => (hasRefusedLogin = true));
   const harness = subscribeHarness(router, onPublished);
   const subject = inSubject(SIMULATED_RUN, node, incarnation);
   const sockets = new Map<number, SimulatedBrokerSocket>();
@@ -101,16 +103,23 @@ export function createNodeBroker(context: IncarnationContext, receive: (input: S
       deliverWaiting();
     },
     hasSubscribed: () => hasSubscribed,
+    hasRefusedLogin: () => hasRefusedLogin,
   };
 }
 
-function createNodeRouter({ node, incarnation, after, misbehaved }: IncarnationContext): BrokerRouter {
+function createNodeRouter(
+  { node, incarnation, after, misbehaved }: IncarnationContext,
+  onRefusedLogin: () => void,
+): BrokerRouter {
   const { publish, subscribe } = incarnationPermissions(SIMULATED_RUN, node, incarnation);
   const user = incarnationUser(node, incarnation);
   const users = [{ user, password: SIMULATED_PASSWORD, publish: { allow: publish }, subscribe: { allow: subscribe } }];
   return createBrokerRouter(
     { ...DEFAULT_BROKER_OPTIONS, ...ADDRESS, users },
-    (error) => error.user === user && misbehaved(describeClientError(error)),
+    (error) => {
+      if (error.kind === 'login-refused') onRefusedLogin();
+      else if (error.user === user) misbehaved(describeClientError(error));
+    },
     // The broker's timeouts would only punish a node for a pause or a stall.
     { soon: (action) => after(0, action), timeout: () => () => {} },
   );
