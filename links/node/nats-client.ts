@@ -115,7 +115,7 @@ function runCallback({ UnhandledCallbackError }: Untyped, call: () => Untyped, s
 
 const createStandIn = defineStandIn('a NATS connection');
 
-function createConnection(client: Untyped, errors: NatsErrors) {
+function createConnection(client: Untyped, errors: NatsErrors, options: Untyped) {
   const { info, maxSubscriptions } = incarnation.broker!;
   const subscriptions = new Set<SimulatedSubscription>();
   const routes = new Map<string, string>();
@@ -211,7 +211,11 @@ function createConnection(client: Untyped, errors: NatsErrors) {
     getServer: brokerAddress,
     stats: () => ({ ...stats }),
     rtt: () => flush().then(() => 0),
-    status: () => iterateStatus(client, closed),
+    status() {
+      // The real client reports each ping there.
+      if (options.pingInterval !== undefined) refuse('reads status() of a connection with the option pingInterval');
+      return iterateStatus(client, closed);
+    },
     [Symbol.asyncDispose]: () => (state === 'open' ? drain() : closed),
   });
 }
@@ -245,7 +249,9 @@ export function createNatsStandIn(client: Untyped): Untyped {
     standIn.connect = (options: unknown) => {
       incarnation.usesNats = true;
       requireUsualConnection(options);
-      return new Promise((resolve) => incarnation.completions.push(() => resolve(createConnection(client, errors))));
+      return new Promise((resolve) =>
+        incarnation.completions.push(() => resolve(createConnection(client, errors, options))),
+      );
     };
   }
   refuseMethods(standIn, 'wsconnect', 'connects to the broker through a WebSocket');

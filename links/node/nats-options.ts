@@ -13,7 +13,7 @@ const isDuration = (value: number) => Number.isFinite(value) && value >= 0;
 const isUnset = (value: unknown) => !value;
 const isCheckedLater = () => true;
 
-/** Apart from the address and the login, these do not affect a connection that never fails. */
+/** Apart from the address and the login, these do not affect a connection that never fails. Only `status()` shows its pings. */
 const CONNECT_OPTIONS: SupportedOptions = {
   servers: isCheckedLater,
   user: isCheckedLater,

@@ -103,6 +103,8 @@ export async function connectNats(
   closed.catch(() => {});
   connection.closed().then((error) => end(error ? describeConnectionError(error) : 'the connection was closed'));
   (async () => {
+    // The simulator's connection reports no errors, and refuses `status` because it cannot report pings.
+    if (protocol === undefined) return;
     for await (const status of connection.status()) {
       if (status.type !== Events.Error) continue;
       const { operation, subject } = status.permissionContext ?? { operation: '', subject: '' };

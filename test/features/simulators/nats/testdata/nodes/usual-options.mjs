@@ -12,6 +12,7 @@ const nc = await client.connect({
   verbose: true,
   pedantic: true,
   maxReconnectAttempts: -1,
+  pingInterval: 20_000,
   tls: null,
 });
 assert.equal(nc.getServer(), servers[0]);
