@@ -5,6 +5,7 @@ import { readPendingWork } from '../../src/history/pending-work.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { joinWithAnd } from '../../src/support/format-text.js';
 import { rowsOfKind } from '../analysis/event-index.js';
+import { finalReadsOf } from '../analysis/final-reads.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
 import { checkWithMapping } from '../analysis/mapping.js';
 import { findGivenFailure } from '../analysis/operations.js';
@@ -122,13 +123,15 @@ export const REMEDY_BY_REASON: Partial<Record<UnknownReason, string>> = {
   'missing-checker': 'name the file that defines the checker: --system FILE',
 };
 
-/** More time does not help a run that was aborted, or a member whose thread has died. */
+/** More time to settle does not help a run that was aborted, a node that is silent, or a member whose thread has died. */
 export function isRemedyFutile(history: History, reason: UnknownReason): boolean {
   if (reason !== 'incomplete-history') return false;
   if (findGivenFailure(history) !== undefined) return true;
   // Its obligation names the limit that would help.
   if (readPendingWork(history)?.isPremature) return true;
-  const { unsettled } = runMilestonesOf(history);
+  const { unsettled, done } = runMilestonesOf(history);
+  // The final reads have a timeout of their own.
+  if (unsettled < 0 && done >= 0 && finalReadsOf(history).unanswered.length > 0) return true;
   return (unsettled >= 0 && history.why(unsettled) !== '') || quotePrintedException(history) !== undefined;
 }
 
