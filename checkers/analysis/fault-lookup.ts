@@ -60,10 +60,19 @@ function findLateArrivals(history: History, harmless: ReadonlySet<number>): Map<
   if (delays.length === 0) return new Map();
   const arrivals = new Int32Array(history.length);
   for (const row of rowsOfKind(history, 'relay', 'deliver')) arrivals[history.ref[row]] = row;
-  // The message that triggers a fault is recorded just before it.
-  return new Map(
-    delays.map(({ begin, end }) => [end, arrivals.subarray(begin - 1, end).reduce((a, b) => Math.max(a, b), -1)]),
-  );
+  /** The events before `row` whose message arrived after those of all later ones. Delays may overlap, so none scans its own events. */
+  const peaks: number[] = [];
+  const lateArrivals = new Map<number, number>();
+  let row = 0;
+  for (const { begin, end } of delays.sort((a, b) => a.end - b.end)) {
+    for (; row < end; row++) {
+      while (peaks.length > 0 && arrivals[peaks.at(-1)!] <= arrivals[row]) peaks.pop();
+      peaks.push(row);
+    }
+    // The message that triggers a fault is recorded just before it.
+    lateArrivals.set(end, arrivals[peaks[firstAbove(peaks, begin - 2)]] ?? -1);
+  }
+  return lateArrivals;
 }
 
 /** Returns the numbers of the scenario's faults that never fired, or certainly affected nothing. */
