@@ -4,6 +4,7 @@
  * Each file in testdata/nodes is a node, which asserts what it expects of its client. Its first comments may state:
  *
  *     Fails: TEXT      Every host reports a violation with this text. Otherwise the node must pass.
+ *     Broken: TEXT     Every host aborts the run with this text.
  *     Refused: TEXT    The portable simulator refuses it with this text, so the native one decides. Otherwise it must stay portable.
  *     Only: PACKAGE    It runs only with this JavaScript client.
  */
@@ -25,7 +26,7 @@ const { folder, simulate, runInRealTime } = useStdioPrograms(TESTDATA);
 const MISSING_HOSTS = [probeNativeLink(), findNatsServer() === undefined ? 'needs nats-server' : undefined];
 const READ = { client: 'c1', at: 'n1', do: { balance: {} } };
 
-async function expectSameVerdict(command: string[], { fails, refused }: Record<string, string | undefined>) {
+async function expectSameVerdict(command: string[], { fails, refused, aborts }: Record<string, string | undefined>) {
   const scenario = {
     nodes: { count: 1, run: { command, transport: 'nats' } },
     workload: undefined,
@@ -36,6 +37,7 @@ async function expectSameVerdict(command: string[], { fails, refused }: Record<s
     const { violations, succeeded, broken } = summarizeStdioRun(result);
     const rules = [...new Set(violations.map((violation) => violation.split(':')[0]))];
     expect(violations.join('\n')).toEqual(fails === undefined ? '' : expect.stringContaining(fails));
+    if (aborts !== undefined) expect(broken).toContain(aborts);
     return { rules, ...(fails === undefined && { succeeded, broken }) };
   };
   const notices: string[] = [];
@@ -58,7 +60,7 @@ async function expectSameVerdict(command: string[], { fails, refused }: Record<s
 for (const name of readdirSync(join(TESTDATA, 'nodes'))) {
   const file = join(TESTDATA, 'nodes', name);
   const source = readFileSync(file, 'utf8');
-  const [fails, refused, only] = ['Fails', 'Refused', 'Only'].map(
+  const [fails, refused, aborts, only] = ['Fails', 'Refused', 'Broken', 'Only'].map(
     (key) => new RegExp(`^(?:#|//) ${key}: (.*)`, 'm').exec(source)?.[1],
   );
   if (name.endsWith('.py')) {
@@ -69,12 +71,12 @@ for (const name of readdirSync(join(TESTDATA, 'nodes'))) {
       ...MISSING_HOSTS,
       ...probeLanguages('python'),
       ...missing,
-    )(name, () => expectSameVerdict([PYTHON, file], { fails, refused }));
+    )(name, () => expectSameVerdict([PYTHON, file], { fails, refused, aborts }));
     continue;
   }
   for (const client of only === undefined ? ['nats', '@nats-io/transport-node'] : [only])
     testUnlessMissing(...MISSING_HOSTS)(`${name} with ${client}`, () =>
-      expectSameVerdict([process.execPath, file, client], { fails, refused }),
+      expectSameVerdict([process.execPath, file, client], { fails, refused, aborts }),
     );
 }
 

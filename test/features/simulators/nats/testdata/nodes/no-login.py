@@ -1,5 +1,6 @@
 # Refused: does not log in
 # Fails: Authorization Violation
+# Broken: The broker refused a login
 from nats_kit import *
 
 async def main():
