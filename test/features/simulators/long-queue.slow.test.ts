@@ -43,3 +43,25 @@ describe.each(['shift', 'pop'] as const)('a queue that is served with %s', (take
     expect(run(ms, clients, take, 3)).toMatchObject({ verdict: 'fail', rules: ['unanswered'] });
   });
 });
+
+test('a longer limits.settle is not advised if the system settled, but left the final reads unanswered', () => {
+  const program = javascriptProgram(`
+    readline.createInterface({ input: process.stdin }).on('line', (line) => {
+      const { src, dest, body } = JSON.parse(line);
+      const reply = body.type === 'transfer' ? { type: 'transfer_ok', result: 'applied' } : { type: 'init_ok' };
+      if (body.type === 'transfer' || body.type === 'init')
+        console.log(JSON.stringify({ src: dest, dest: src, body: { ...reply, in_reply_to: body.msg_id } }));
+    });`);
+  const { checks, verdict } = simulate(program, {
+    scenario: {
+      system: 'bank',
+      checks: ['money-conservation'],
+      workload: undefined,
+      steps: [{ transfer: { from: 'a1', to: 'a2', amount: 3 } }],
+    },
+  });
+  expect(checks.flatMap(({ coverage }) => coverage.unjudged)).toContainEqual(
+    expect.objectContaining({ reason: 'incomplete-history' }),
+  );
+  expect(JSON.stringify([checks, verdict])).not.toContain('limits.settle');
+});
