@@ -1,7 +1,7 @@
 import type { History } from '../../../src/history/history.js';
 import { unwrapResult } from '../../../src/history/references.js';
-import { lastErrorsOf } from '../../analysis/last-errors.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../../analysis/operations.js';
+import { lastRepliesOf } from '../../analysis/replies.js';
 import type { RuleOperation } from './types.js';
 
 type Fields = Record<string, unknown>;
@@ -19,7 +19,10 @@ export interface RecordedOperation extends Pick<RuleOperation, 'client' | 'at' |
 /** Returns the operations of a history, indexed like `clientOperationsOf`. */
 export function readRecordedOperations(history: History): RecordedOperation[] {
   const { invoke, end, ending, client, args, result } = clientOperationsOf(history);
-  const errors = lastErrorsOf(history);
+  function findErrorCode(operation: number): RuleOperation['code'] {
+    const reply = ending[operation] === ENDED_OK ? undefined : lastRepliesOf(history).get(end[operation]);
+    return reply && (history.body(reply.row).code as RuleOperation['code']);
+  }
   return Array.from(invoke, (row, i) => {
     const { do: name, at = '', intended: _, ...rest } = args(i);
     return {
@@ -27,7 +30,7 @@ export function readRecordedOperations(history: History): RecordedOperation[] {
       arguments: rest,
       kind: ending[i] === ENDED_OK ? 'ok' : ending[i] === ENDED_FAIL ? 'fail' : 'info',
       result: result(i),
-      code: errors.get(i)?.code as RuleOperation['code'],
+      code: findErrorCode(i),
       client: client(i),
       at: String(at),
       start: history.time[row],

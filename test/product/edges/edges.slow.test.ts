@@ -77,6 +77,27 @@ describe.each(['wrong-code', 'ignores'])('a node with the habit %s', (bug) => {
   });
 });
 
+test('a rule sees the code of its own error, and none after a timeout', async () => {
+  const [scenario, rules] = ['codes.yaml', 'codes.mjs'].map((name) => join(folder, name));
+  const steps = '[{note: {element: 1}, extra: {x: 1}}, {note: {element: 2}}, {note: {element: 3}}]';
+  const faults = '[{when: {message: note_ok, nth: 1}, loss: 1}]';
+  writeFileSync(scenario, `system: ./system.yaml\nsteps: ${steps}\nfaults: ${faults}\ntolerates: {loss: true}\n`);
+  const rule =
+    '({ args }, earlier) => { if (args.entry === 3) assert.fail(JSON.stringify(earlier.map((one) => one.code))); }';
+  writeFileSync(rules, `import assert from 'node:assert';\nexport const always = { codes: ${rule} };`);
+  const { out } = await runCli([
+    'run',
+    scenario,
+    '--sim',
+    ...withBug('strict'),
+    '--checker',
+    rules,
+    '--out',
+    join(folder, 'runs'),
+  ]);
+  expect(out).toContain('[12,null]');
+});
+
 test('a short scenario need not exercise every check, but the suite must', async () => {
   const own = join(folder, 'short');
   cpSync(join(PACKAGE_ROOT, 'test/product/edges/testdata'), own, { recursive: true });
