@@ -12,7 +12,7 @@ let seen = 0;
 
 const write = (line) => console.log(JSON.stringify({ ...line, seen }));
 const send = (dest, body) => write({ src: self, dest, body });
-const reply = ({ src, body }) => send(src, { type: `${body.type}_ok`, in_reply_to: body.msg_id });
+const reply = ({ src, body }, fields) => send(src, { type: `${body.type}_ok`, in_reply_to: body.msg_id, ...fields });
 
 // On the server: the nodes that want each lock. The first one holds it.
 const queues = { red: [], green: [] };
