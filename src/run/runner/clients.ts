@@ -154,6 +154,7 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
               arguments: completion.tx === undefined ? request.arguments : { ...request.arguments, tx: completion.tx },
               kind: completion.kind,
               result: completion.result,
+              code: completion.errorCode as RecordedOperation['code'],
               ...(completion.ownResult && { ownResult: completion.ownResult }),
             });
           if (completion?.kind === 'ok') migrations.onSuccess(client, request);
