@@ -25,7 +25,8 @@ export function resolveSystemArgument(nameOrPath: string): System {
 
 /** Loads the file given with `--system`, if there is one. Throws UsageError if the value is not such a file. */
 export function resolveSystemFlag(path: string | undefined): System | undefined {
-  if (path === undefined || isSystemPath(path)) return path === undefined ? undefined : resolveSystemArgument(path);
+  if (path === undefined) return undefined;
+  if (findSystemFileArgument(path) !== undefined) return resolveSystemArgument(path);
   throw new UsageError(`--system must be the path of a system file, such as ./my-system.yaml, but got "${path}".`);
 }
 

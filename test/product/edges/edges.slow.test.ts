@@ -12,7 +12,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 cpSync(join(PACKAGE_ROOT, 'test/product/edges/testdata'), folder, { recursive: true });
 const SYSTEM = join(folder, 'system.yaml');
 
-/** Returns the exit code, and the requirements that did not pass. `--first` leaves out the generated search. */
+/** Returns the exit code, and the requirements that did not pass. */
 async function conform(system: string, ...flags: string[]) {
   const args = ['conform', system, '--sim', '--jobs', '1', '--no-shrink', '--json', '--out', join(folder, 'runs')];
   const { code, out, err } = await runCli([...args, ...flags]);
@@ -26,8 +26,8 @@ async function conform(system: string, ...flags: string[]) {
 
 const withBug = (bug: string) => ['--node', `node ${join(folder, 'notes.mjs')} ${bug}`];
 
-test('a correct node passes every edge case', async () => {
-  expect(await conform(SYSTEM, '--first', '99')).toEqual({ code: 0, failed: [] });
+test('a correct node passes every edge case and the search, also if its folder is named', async () => {
+  expect(await conform(folder, '--seeds', '1')).toEqual({ code: 0, failed: [] });
 });
 
 test.each([

@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
 import { resolveScenarioFiles } from '../../../app/scenario-files.js';
+import { findSystemFileArgument } from '../../../app/system-argument.js';
 import { UsageError } from '../../../app/usage-error.js';
 import { SYSTEMS } from '../../../banks/registry.js';
 import { openScenario } from '../../../run/open-scenario.js';
@@ -15,6 +16,8 @@ import { isSystemPath } from '../../../scenario/system-file/load.js';
  */
 export function openExploredScenario(argument: string): Scenario | undefined {
   if (Object.hasOwn(SYSTEMS, argument)) return openNamesake(argument);
+  const isSystemFolder = (findSystemFileArgument(argument) ?? argument) !== argument;
+  if (isSystemFolder) return undefined;
   const [path, ...more] = resolveScenarioFiles([argument], { otherNames: Object.keys(SYSTEMS) });
   if (more.length > 0)
     throw new UsageError(`explore runs one scenario, but ${argument} matches ${more.length + 1}. Name one of them.`);
