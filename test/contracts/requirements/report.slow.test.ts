@@ -123,7 +123,7 @@ test('a node that dies during a step is quoted the requirement on exits', async 
     +outcome: () => process.exit(1),`;
   const { out, err } = await conformWith(diff, 'outcome');
   expect(out.slice(out.indexOf('Fix next'))).toMatch(/^Fix next: protocol\/died.*\nRequirement no-exit: /s);
-  expect(err.match(/^::.*/gm)).toEqual([expect.stringMatching(/protocol\/died.* run mutex-ledger\/reference-edge-/)]);
+  expect(err.match(/^::.*/gm)).toEqual([expect.stringMatching(/protocol\/died.* run scenarios\/mutex-ledger\//)]);
 });
 
 test('a requirement on a request that the node does not support is not tested', async () => {

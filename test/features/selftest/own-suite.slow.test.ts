@@ -13,12 +13,14 @@ const OPTIONS = ['--seeds', '1', '--out', pathOf('runs')];
 const NODE = `import { serve } from 'touchstone/node';
 serve((node, { bug }) => {
   let seen = 0;
+  // No edge case has five nodes, so only the search finds the bug "late".
+  const hasFiveNodes = node.peers.length === 4;
   return {
     double(request) {
       const { n } = request.body;
       if (!Number.isInteger(n)) return node.reply(request, { type: 'error', code: 12, text: 'n is no integer' });
       if (bug === 'dies' && n === 2) process.exit(1);
-      node.record('assert', { name: 'stays calm', ok: !(bug === 'late' && node.id === 'n3' && ++seen > 1) });
+      node.record('assert', { name: 'stays calm', ok: !(bug === 'late' && hasFiveNodes && ++seen > 1) });
       const unit = bug === 'rude' ? 'none' : 'cents';
       node.reply(request, { type: 'double_ok', value: bug === 'triples' ? 3 * n : 2 * n, unit });
     },
