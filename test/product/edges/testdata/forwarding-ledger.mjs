@@ -10,7 +10,8 @@ const exists = (account) => Object.hasOwn(balances, account);
 function execute({ type, account, from, to, amount }) {
   if (type === 'look' && exists(account)) return { type: 'look_ok', balance: balances[account] };
   if (type !== 'pay') return { type: 'error', code: type === 'look' ? 12 : 10 };
-  const isValid = exists(from) && exists(to) && Number.isInteger(amount) && (amount > 0 || process.argv[2] === 'any-sign');
+  const isValid =
+    exists(from) && exists(to) && Number.isInteger(amount) && (amount > 0 || process.argv[2] === 'any-sign');
   if (!isValid) return { type: 'error', code: 12 };
   if (balances[from] < amount) return { type: 'pay_ok', result: 'refused' };
   balances[from] -= amount;
