@@ -149,13 +149,7 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
               client,
               start,
               end: run.host.now(),
-              at: request.at,
-              name: request.name,
-              arguments: completion.tx === undefined ? request.arguments : { ...request.arguments, tx: completion.tx },
-              kind: completion.kind,
-              result: completion.result,
-              code: completion.errorCode as RecordedOperation['code'],
-              ...(completion.ownResult && { ownResult: completion.ownResult }),
+              ...describeEnded(request, completion),
             });
           if (completion?.kind === 'ok') migrations.onSuccess(client, request);
           if (completion?.result.result === 'applied') noteAcknowledged(request, completion.result.legs);
@@ -182,6 +176,21 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
     successCount: () => successCount,
     harnessTarget: () => harnessTarget,
     isBusy: () => openCount > 0 || [...sessions.values()].some((session) => session.isBusy()),
+  };
+}
+
+function describeEnded(
+  { at, name, arguments: args }: OperationRequest,
+  { tx, kind, result, errorCode, ownResult }: OperationCompletion,
+): Omit<RecordedOperation, 'client' | 'start' | 'end'> {
+  return {
+    at,
+    name,
+    arguments: tx === undefined ? args : { ...args, tx },
+    kind,
+    result,
+    code: errorCode as RecordedOperation['code'],
+    ...(ownResult && { ownResult }),
   };
 }
 
