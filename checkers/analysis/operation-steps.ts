@@ -13,8 +13,8 @@ export const operationStepsOf = oncePerHistory((history) => {
   const planned = steps.flatMap((step, index) => [step?.together ?? step].flat().map((one) => ({ ...one, index })));
   const turns = listClientTurns(history);
   for (const { index, client, expect, requirement } of planned) {
-    const i = turns.get(client)?.shift();
-    if (i !== undefined) found.set(i, { index, expect: recorded === true ? undefined : expect, requirement });
+    for (const i of turns.get(client)?.shift()?.attempts ?? [])
+      found.set(i, { index, expect: recorded === true ? undefined : expect, requirement });
   }
   return found;
 });

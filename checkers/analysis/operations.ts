@@ -86,18 +86,31 @@ function readOperations(history: History) {
   };
 }
 
-/** Returns the operation of each of a client's steps, in order, or undefined for a step whose reference had no value. */
-export function listClientTurns(history: History): Map<string, (number | undefined)[]> {
+/** What a client has done for one step. */
+export interface ClientTurn {
+  /** Its operations: none if a reference had no value, and several with `retry`. */
+  attempts: number[];
+  /** Set if another attempt was due, but never began. */
+  isCutShort: boolean;
+}
+
+/** Returns a turn for each of a client's steps, in order. */
+export function listClientTurns(history: History): Map<string, ClientTurn[]> {
   const { invoke, client } = clientOperationsOf(history);
-  const sent = Array.from(invoke, (row, i) => ({ row, name: client(i), i }));
-  const skipped = Array.from(rowsOfKind(history, 'run', 'unresolved'), (row) => ({
-    row,
-    name: history.body(row).client,
-    i: undefined,
-  }));
-  const turns = new Map<string, (number | undefined)[]>();
-  for (const { name, i } of [...sent, ...skipped].sort((a, b) => a.row - b.row))
-    if (typeof name === 'string') getOrCreate(turns, name, () => []).push(i);
+  const sent = Array.from(invoke, (row, i) => ({ row, name: client(i), what: i }));
+  const marks = (['unresolved', 'retry'] as const).flatMap((what) =>
+    Array.from(rowsOfKind(history, 'run', what), (row) => ({ row, name: history.body(row).client, what })),
+  );
+  const turns = new Map<string, ClientTurn[]>();
+  for (const { name, what } of [...sent, ...marks].sort((a, b) => a.row - b.row)) {
+    if (typeof name !== 'string') continue;
+    const own = getOrCreate(turns, name, () => []);
+    if (own.length === 0 || (what !== 'retry' && !own.at(-1)!.isCutShort))
+      own.push({ attempts: [], isCutShort: false });
+    const turn = own.at(-1)!;
+    turn.isCutShort = what === 'retry';
+    if (typeof what === 'number') turn.attempts.push(what);
+  }
   return turns;
 }
 

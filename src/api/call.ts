@@ -10,9 +10,9 @@ import type { System } from '../banks/system/system.js';
 import type { History } from '../history/history.js';
 import type { Report } from '../report/report.js';
 import { discardLaunchedProcesses } from '../run/launcher.js';
-import { openScenario, SCENARIO_CONTEXT } from '../run/open-scenario.js';
+import { openCombinations, SCENARIO_CONTEXT } from '../run/open-scenario.js';
 import { isBuiltInSystem, openSystemFile } from '../run/open-system.js';
-import { parseScenario } from '../scenario/parse.js';
+import { parseScenarios } from '../scenario/parse.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { withCommandCache } from '../support/command-cache.js';
 import { realDelay } from '../support/real-timers.js';
@@ -80,14 +80,14 @@ function toContext({ signal, onProgress }: CommonOptions): AppContext {
   };
 }
 
-/** Opens the scenario that a function was given: a path, the name of a bundled scenario, or an object. */
+/** Opens the scenario that a function was given: a path, the name of a bundled scenario, or an object. A matrix gives several. */
 export function openScenarioArgument(
   given: string | object,
   functionName: string,
   replacement?: System,
   config?: Scenario['config'],
   request?: EdgeRequest,
-): Scenario {
+): Scenario[] {
   if (typeof given !== 'string') {
     if (typeof given !== 'object' || given === null || Array.isArray(given))
       throw new UsageError(
@@ -98,14 +98,14 @@ export function openScenarioArgument(
       replacement ??
       (typeof named === 'object' && named !== null ? resolveSystemOption(named as SystemOption) : undefined);
     const text = JSON.stringify(system === undefined ? given : { ...given, system: system.name }, undefined, 2);
-    return parseScenario(text, `the scenario passed to ${functionName}`, SCENARIO_CONTEXT, system ?? openSystemFile, {
+    return parseScenarios(text, `the scenario passed to ${functionName}`, SCENARIO_CONTEXT, system ?? openSystemFile, {
       config,
     });
   }
   const files = resolveScenarioFiles([given], { system: replacement, request });
   if (files.length !== 1)
     throw new UsageError(`${functionName} expects one scenario, but ${given} matches ${files.length}.`);
-  return openScenario(files[0]!, replacement, config);
+  return openCombinations(files[0]!, replacement, config);
 }
 
 /** Returns the result of a run. Throws UsageError if it has no history, because no node could start. */

@@ -11,7 +11,8 @@ import type { Result } from './result.js';
 import { resolveSystemOption } from './system-option.js';
 
 /**
- * Runs a scenario, records its history and checks it. The run's directory also gets verdict.json.
+ * Runs a scenario, records its history and checks it. The run's directory also gets verdict.json. The combinations of a `matrix`
+ * run in turn, and the result is that of the first one that is not as expected, or else of the last.
  *
  * @param scenario The path of a scenario file, the name of a bundled scenario, or the scenario as an object.
  * With the option `program`, it is the name of a bank. In an object, `system` may also be a system object, and a path is relative to the working directory.
@@ -37,16 +38,20 @@ export async function run(scenario: string | object, options: RunOptions = {}): 
       const opened = openWithSettings(request.config, (config) =>
         openScenarioArgument(scenario, 'run', replacement, config, request),
       );
-      const [planned] = planRuns([opened], request, context);
-      if (planned.hostChoice.kind === 'nats') {
-        ensureLoadableByProcesses(planned.scenario);
-        await ensureTimersAdvance();
-      }
       // No command can name a scenario or a system that was passed as an object.
       const isRepeatable = typeof scenario === 'string' && (replacement === undefined || request.system !== undefined);
-      const again = isRepeatable ? rerunArguments(planned, request) : [];
-      const { report, result } = await runAndReport(planned, again, request, context);
-      return createRunResult(report, result.log, planned.scenario);
+      let latest: Result | undefined;
+      for (const planned of planRuns(opened, request, context)) {
+        if (planned.hostChoice.kind === 'nats') {
+          ensureLoadableByProcesses(planned.scenario);
+          await ensureTimersAdvance();
+        }
+        const again = isRepeatable ? rerunArguments(planned, request) : [];
+        const { report, result, interrupted } = await runAndReport(planned, again, request, context);
+        latest = createRunResult(report, result.log, planned.scenario);
+        if (interrupted || !report.asExpected) break;
+      }
+      return latest!;
     },
   );
 }

@@ -10,6 +10,7 @@ import { hasEdgeScenarios } from '../scenario/edges/derive-edges.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { formatScenarioYaml } from '../scenario/yaml/writer.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
+import { joinScenarioPath, splitScenarioPath } from '../support/scenario-path.js';
 import { type EdgeRequest, findEdgeFiles, listBundledEdgeNames, listEdgeFiles, saveEdgeFile } from './edge-files.js';
 import { createOutputDirectory, writeOutputFile } from './reports/output-paths.js';
 import { UsageError, unknownValueError } from './usage-error.js';
@@ -33,6 +34,9 @@ interface ScenarioLookup {
 export function resolveScenarioFiles(args: readonly string[], lookup: ScenarioLookup = {}): string[] {
   return args.flatMap((arg) => {
     if (existsSync(arg)) return statSync(arg).isDirectory() ? scenarioFilesIn(arg, arg) : [arg];
+    const { file, combination } = splitScenarioPath(arg);
+    if (combination !== undefined)
+      return resolveScenarioFiles([file], lookup).map((found) => joinScenarioPath(found, combination));
     if (/[*?{[]/.test(arg)) {
       const found = globSync(arg, { expandDirectories: false, absolute: isAbsolute(arg) }).sort();
       if (found.length === 0) throw new UsageError(`no file matches the pattern ${arg}.`);

@@ -3,6 +3,7 @@
 import { availableParallelism } from 'node:os';
 import type { AppContext } from '../app/context.js';
 import { type EdgeFile, listEdgeFiles, saveEdgeFile } from '../app/edge-files.js';
+import { parseSettings } from '../app/options/deployment-settings.js';
 import type { RunRequest } from '../app/options/run-request.js';
 import { ensureDirectoryWritable } from '../app/reports/output-paths.js';
 import { MAX_PLANNED_RUNS, type PlannedRun, planRuns } from '../app/run/plan-runs.js';
@@ -72,7 +73,10 @@ export function readSuiteFiles(system: System, request: RunRequest): SuiteFiles 
   checkSimulatorOptions(system, request, conformanceScopeOf(request).host);
   const baseline = readBaseline(request, system.inheritsScenariosOf ?? system.name);
   const bank = system.file === undefined ? system.name : system.inheritsScenariosOf;
-  if (request.config !== undefined && bank !== undefined)
+  const { properties: bankSettings = {} } = Object(SYSTEMS[bank ?? '']?.configSchema);
+  // `node` holds the user's own settings, which only the nodes read.
+  const keys = (request.config ?? []).flatMap(parseSettings).map(([key]) => key);
+  if (keys.some((key) => key !== 'node' && Object.hasOwn(bankSettings, key)))
     throw new UsageError(
       (nameOf) =>
         `${nameOf('--config')} cannot apply to the scenarios of ${bank}, whose expectations depend on their own settings. Set "config" in a system file instead.`,

@@ -16,7 +16,7 @@ import { SYSTEMS } from '../banks/registry.js';
 import { requirementsOf } from '../banks/system/requirements.js';
 import type { System } from '../banks/system/system.js';
 import { scenarioNameOf } from '../report/report.js';
-import { openScenario, SCENARIO_CONTEXT } from '../run/open-scenario.js';
+import { openCombinations, SCENARIO_CONTEXT } from '../run/open-scenario.js';
 import { findUnsupportedFault } from '../run/unsupported-faults.js';
 import { conditionsOf } from '../scenario/conditions.js';
 import { isEdgeName } from '../scenario/edges/derive-edges.js';
@@ -24,6 +24,7 @@ import { parseScenario } from '../scenario/parse.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { didYouMean, editDistance } from '../support/did-you-mean.js';
 import { sum } from '../support/numbers.js';
+import { fileOfScenarioPath } from '../support/scenario-path.js';
 import { SKIP_REASONS } from './report/render-summary.js';
 import type { ConformanceScenario, SkipReason } from './report/summary.js';
 
@@ -37,20 +38,20 @@ export function openConformanceScenarios(
   edgeFiles = listEdgeFiles(system, request),
 ): Scenario[] {
   const open = (file: string, replacement?: System) =>
-    openWithSettings(request.config, (config) => openScenario(file, replacement, config));
+    openWithSettings(request.config, (config) => openCombinations(file, replacement, config));
   // Several systems may share a folder, and the settings need not suit the scenarios of the others.
   const isOwn = ({ definition, expect }: Scenario) => definition === system && !('fail' in expect);
   const own =
     system.file === undefined
-      ? conformanceScenarioFiles(system.name).map((file) => open(file))
+      ? conformanceScenarioFiles(system.name).flatMap((file) => open(file))
       : scenarioFilesOf(system)
-          .map((file) => openScenario(file))
+          .flatMap((file) => openCombinations(file))
           .filter(isOwn)
-          .map((scenario) => (request.config === undefined ? scenario : open(scenario.file)));
-  const inherited = inheritedScenarioFiles(system).map((file) => open(file, system));
+          .flatMap((scenario) => (request.config === undefined ? scenario : open(scenario.file)));
+  const inherited = inheritedScenarioFiles(system).flatMap((file) => open(file, system));
   const bankChecks = SYSTEMS[system.inheritsScenariosOf ?? '']?.spec.checks ?? [];
   const edges = edgeFiles
-    .filter(({ name }) => own.every(({ file }) => scenarioNameOf(file) !== name))
+    .filter(({ name }) => own.every(({ file }) => scenarioNameOf(fileOfScenarioPath(file)) !== name))
     .map(({ text, file }) =>
       openWithSettings(request.config, (config) =>
         parseScenario(text, file, SCENARIO_CONTEXT, system, { isFile: true, config }),
@@ -123,7 +124,8 @@ function createSelector(all: readonly Scenario[]): Selector {
     const { file, requirements = [], definition, checks } = scenario;
     const { rules = [] } = requirementsOf(definition).find(({ name }) => name === text && !named.has(name)) ?? {};
     const checksRule = rules.some((rule) => checks.some(({ name }) => name === rule.split('/')[0]));
-    return checksRule || hasInTitle(scenario, text) || [scenarioNameOf(file), ...requirements].includes(text);
+    const names = [file, fileOfScenarioPath(file)].map(scenarioNameOf);
+    return checksRule || hasInTitle(scenario, text) || [...names, ...requirements].includes(text);
   };
 }
 

@@ -43,6 +43,7 @@ export const EVENT_KINDS = {
     'given',
     'reference',
     'unresolved',
+    'retry',
     'trial',
     'trials',
     'warmed-up',

@@ -10,6 +10,7 @@ import {
 } from '../../checkers/core/obligations/obligation.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
 import { groupByKey } from '../support/collections.js';
+import { fileOfScenarioPath, joinScenarioPath, splitScenarioPath } from '../support/scenario-path.js';
 import { quoteShellWord } from './escape.js';
 import type { ViolationExplanation } from './explanation/step.js';
 
@@ -177,7 +178,7 @@ export function formatExpectedVerdict(expected: ExpectedVerdict): string {
 
 /** Formats an unmet expectation. A bare `line:column` looks like a time of day, so it gets the file name in front. */
 export function formatUnmetExpectation({ file }: Report, { where, summary }: Report['unmet'][number]): string {
-  return `${file !== undefined && /^\d+:/.test(where) ? `${file.split(/[/\\]/).at(-1)}:` : ''}${where}: ${summary}`;
+  return `${file !== undefined && /^\d+:/.test(where) ? `${fileOfScenarioPath(file).split(/[/\\]/).at(-1)}:` : ''}${where}: ${summary}`;
 }
 
 /** Returns the scenario's title, or else the history's path, or else the system's name. */
@@ -203,7 +204,8 @@ export function rerunCommandOf(report: Report): string {
   return [...report.program, ...report.again].map(quoteShellWord).join(' ');
 }
 
-/** Returns a scenario's file name without its extension. Unlike the title, it is never reworded. */
-export function scenarioNameOf(file: string): string {
-  return basename(file, extname(file));
+/** Returns a scenario's file name without its extension, and its combination. Unlike the title, it is never reworded. */
+export function scenarioNameOf(path: string): string {
+  const { file, combination } = splitScenarioPath(path);
+  return joinScenarioPath(basename(file, extname(file)), combination);
 }

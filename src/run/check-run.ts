@@ -112,7 +112,7 @@ export function decideVerdict(
   const amend = (obligations: Obligation[]) => [
     ...(isSelection ? obligations : requireCompletion(obligations, history, stopped)),
     ...(asked ? listPlanObligations(asked, history, author) : []),
-    ...listExpectations(asked ?? {}, unmet, stopped),
+    ...listExpectations(asked ?? {}, unmet, stopped, history),
   ];
   const verdict = concludeRun(checks, requests, history, { promises, blackBox, planned, isSelection, author, amend });
   // The report may quote the history. Most seeds of a search are spared the scan, because a pass of nodes quotes nothing.

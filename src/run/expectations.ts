@@ -5,7 +5,9 @@ import { formatGaveUp } from '../../checkers/diagnosis/gave-up.js';
 import type { History } from '../history/history.js';
 import { withCheckFields } from '../history/meaning-view.js';
 import { findReshardings } from '../history/reshardings.js';
+import { formatScenarioDuration } from '../hosts/node-api/duration.js';
 import type { OperationStep, Scenario } from '../scenario/scenario.js';
+import { groupByKey } from '../support/collections.js';
 import { pluralize } from '../support/pluralize.js';
 import { findUnmetBalances } from './expected-balances.js';
 import { findUnmetPublications } from './expected-publications.js';
@@ -55,20 +57,25 @@ function findUnmetSteps(scenario: Scenario, history: History, stopped: boolean):
   const turns = listClientTurns(history);
   const counts = new Map<string, number>();
   const unmet: UnmetExpectation[] = [];
-  for (const step of (scenario.steps ?? []).flatMap(listStepOperations)) {
+  const steps = (scenario.steps ?? []).flatMap((one, i) =>
+    listStepOperations(one).map((step) => ({ step, number: i + 1 })),
+  );
+  const byPlace = groupByKey(steps, ({ step }) => step.where);
+  for (const { step, number } of steps) {
     const nth = counts.get(step.client) ?? 0;
     counts.set(step.client, nth + 1);
     const allowed = step.expect;
     if (allowed === undefined) continue;
-    const own = turns.get(step.client) ?? [];
-    const i = own[nth];
+    const turn = turns.get(step.client)?.[nth];
+    const i = turn?.attempts.at(-1);
     // A step that was skipped leaves an obligation open.
-    if (i === undefined && nth < own.length) continue;
+    if (turn !== undefined && (i === undefined || (stopped && turn.isCutShort))) continue;
     const operation = i === undefined ? undefined : { invoke: invoke[i], ...(end[i] >= 0 && { end: end[i] }) };
     const at = step.isRouted && operation !== undefined ? history.body(operation.invoke).at : step.at;
-    const name =
-      step.as ??
-      `${step.client}'s ${step.raw === undefined ? step.operation : `request ${quoteRawBody(step.raw)}`} at ${at}`;
+    const request = step.raw === undefined ? step.operation : `request ${quoteRawBody(step.raw)}`;
+    // An anchor gives all of its uses one position in the file.
+    const isShared = byPlace.get(step.where)!.at(-1)!.number !== byPlace.get(step.where)![0].number;
+    const name = `${step.as ?? `${step.client}'s ${request} at ${at}`}${isShared ? ` (step ${number})` : ''}`;
     const expected = allowed.map(formatAllowed).join(' or ');
     const source = { where: step.where, ...(step.requirement !== undefined && { requirement: step.requirement }) };
     if (operation?.end === undefined) {
@@ -80,7 +87,11 @@ function findUnmetSteps(scenario: Scenario, history: History, stopped: boolean):
     const observed = observeStep(step, operation.end, history);
     if (allowed.some((one) => meets(one, observed))) continue;
     const cause = formatGaveUp(history, operation.invoke, operation.end) ?? explainMismatch(allowed, observed);
-    const summary = `${name} returned ${formatObserved(observed, allowed)}; expected ${expected}${cause === undefined ? '' : `. ${cause}`}`;
+    const retries =
+      step.retry === undefined
+        ? ''
+        : ` after ${pluralize(turn!.attempts.length, 'attempt')} (retry: ${formatScenarioDuration(step.retry)})`;
+    const summary = `${name} returned ${formatObserved(observed, allowed)}${retries}; expected ${expected}${cause === undefined ? '' : `. ${cause}`}`;
     unmet.push({ ...source, summary, events: [operation.invoke, operation.end] });
   }
   return unmet;

@@ -45,3 +45,28 @@ test.each([
   ['{message: propagate}', 'propagate'],
   ['{event: apply, requirement: nonsense}', 'nonsense'],
 ])('the entry %s is rejected', (entry, message) => expect(() => parse(entry)).toThrow(message));
+
+const SENT = '{message: propagate_deposit}';
+const APPLIED = '{event: apply, node: n2}';
+
+test.each([
+  [`[${SENT}, ${APPLIED}]`, []],
+  [`[${SENT}, ${APPLIED}], per: tx`, []],
+  [`[${SENT}, ${APPLIED}, ${SENT}]`, []],
+  ['[{event: apply, having: {tx: a}}, {event: apply, having: {tx: b}}], per: node', []],
+  [`[${APPLIED}, ${SENT}]`, ['the propagate_deposit message came too early; expected the "apply" event of n2 first']],
+  [
+    `[${SENT}, ${APPLIED}, ${SENT}], per: tx`,
+    ['for tx "a", no propagate_deposit message followed the "apply" event of n2'],
+  ],
+  [`[${SENT}, ${APPLIED}], per: node`, ['at n1, no "apply" event of n2 followed the propagate_deposit message']],
+  [`[${SENT}, ${APPLIED}], per: txx`, ['n1\'s propagate_deposit message has no txx, which "per" names']],
+  ['[{event: hold}, {event: hold}], per: node', ['there was no "hold" event, nor anything else of "inOrder"']],
+])('inOrder: %s', (entry, unmet) => expect(listUnmet(`{inOrder: ${entry}}`)).toEqual(unmet));
+
+test.each([
+  [`{inOrder: [${SENT}]}`, 'at least 2'],
+  [`{inOrder: [${SENT}, {}]}`, 'selects nothing'],
+  [`{inOrder: [${SENT}, ${SENT}], count: 1}`, 'cannot be combined'],
+  ['{event: apply, per: node}', 'applies only to an order'],
+])('the entry %s is rejected', (entry, message) => expect(() => parse(entry)).toThrow(message));

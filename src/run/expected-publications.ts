@@ -4,34 +4,51 @@ import { rowsOfKind } from '../../checkers/analysis/event-index.js';
 import { nodeAt } from '../../checkers/analysis/incarnations.js';
 import { NODE_KINDS } from '../history/event.js';
 import type { History } from '../history/history.js';
-import type { ExpectedPublications } from '../scenario/scenario.js';
+import type { ExpectedOrder, ExpectedPublications, PublicationFilter, Scenario } from '../scenario/scenario.js';
 import { getOrCreate, groupByKey } from '../support/collections.js';
 import { joinWithAnd, truncateText } from '../support/format-text.js';
 import { pluralize } from '../support/pluralize.js';
 import type { UnmetExpectation } from './result.js';
 import { createRowSelector, type RowSelector } from './row-selector.js';
-import { formatAllowed, readBodyField } from './step-results.js';
-import { formatValueRule, matchesValueRule } from './value-rule.js';
+import { formatAllowed } from './step-results.js';
+import { formatValueRule, matchesValueRule, readBodyField } from './value-rule.js';
 
 const OPTIONAL_FIELDS = ['clock', 'vclock'];
 
 const MAX_VALUE_LENGTH = 60;
 
-export function findUnmetPublications(emits: readonly ExpectedPublications[], history: History): UnmetExpectation[] {
+type Emits = NonNullable<Scenario['emits']>;
+
+export function findUnmetPublications(emits: Emits, history: History): UnmetExpectation[] {
   if (emits.length === 0) return [];
   const reporters = listReporters(history);
   const selectRows = createPublicationSelector(history);
   // Many entries may select the same publications.
   const bodies = new Map<number, Body>();
   const bodyOf = (row: number) => getOrCreate(bodies, row, () => history.body(row));
-  return emits.flatMap((expected) => {
-    const { pattern, where, requirement } = expected;
-    if ('event' in pattern && (pattern.node === undefined ? reporters.size === 0 : !reporters.has(pattern.node)))
-      return [];
+  function findWrongPublication(expected: ExpectedPublications): Mismatch | undefined {
     const rows = selectRows(expected);
-    const unmet = findWrongValue(expected, rows, history, bodyOf) ?? findWrongCount(expected, rows);
+    return findWrongValue(expected, rows, history, bodyOf) ?? findWrongCount(expected, rows);
+  }
+  return emits.flatMap((expected) => {
+    const { where, requirement } = expected;
+    if (('inOrder' in expected ? expected.inOrder : [expected]).some((one) => isUnreported(one, reporters))) return [];
+    const unmet =
+      'inOrder' in expected ? findWrongOrder(expected, selectRows, history) : findWrongPublication(expected);
     return unmet === undefined ? [] : [{ ...unmet, where, ...(requirement !== undefined && { requirement }) }];
   });
+}
+
+/** Local events are optional, so an order of those that nobody reports is neither met nor missed. Returns the place of each. */
+export function listUncheckedOrders(emits: Emits, history: History): string[] {
+  const orders = emits.filter((entry) => 'inOrder' in entry);
+  if (orders.length === 0) return [];
+  const reporters = listReporters(history);
+  return orders.flatMap(({ inOrder, where }) => (inOrder.some((one) => isUnreported(one, reporters)) ? where : []));
+}
+
+function isUnreported({ pattern }: PublicationFilter, reporters: ReadonlySet<string>): boolean {
+  return 'event' in pattern && (pattern.node === undefined ? reporters.size === 0 : !reporters.has(pattern.node));
 }
 
 /** Returns the nodes that report local events. Order evidence and the other built-in kinds do not count. */
@@ -43,7 +60,7 @@ function listReporters(history: History): Set<string> {
 /** The columns of a publication are `from`, `to`, and the fields of its body after this prefix. */
 const BODY_COLUMN = 'body.';
 
-function createPublicationSelector(history: History): (expected: ExpectedPublications) => number[] {
+function createPublicationSelector(history: History): (filter: PublicationFilter) => number[] {
   const sends = groupByKey(rowsOfKind(history, 'relay', 'send'), (row) => history.types[history.type[row]]);
   const selectors = new Map<string, RowSelector>();
   function readColumn(row: number, column: string): unknown {
@@ -103,11 +120,57 @@ function findWrongCount(expected: ExpectedPublications, rows: number[]): Mismatc
   return { summary: `${actor ?? 'the nodes'} ${verb} ${found}; expected ${allowed}`, events: rows.slice(-1) };
 }
 
-function nounOf({ pattern }: ExpectedPublications): string {
+function findWrongOrder(
+  { inOrder, per }: ExpectedOrder,
+  selectRows: (filter: PublicationFilter) => number[],
+  history: History,
+): Mismatch | undefined {
+  const selected = inOrder.map((filter) => new Set(selectRows(filter)));
+  const names = inOrder.map(describeFilter);
+  const rows = [...new Set(selected.flatMap((one) => [...one]))].sort((a, b) => a - b);
+  if (rows.length === 0) return { summary: `there was no ${names[0]}, nor anything else of "inOrder"`, events: [] };
+  const firstEntryOf = (row: number) => selected.findIndex((one) => one.has(row));
+  const readKey = (row: number) =>
+    per === undefined ? '' : per === 'node' ? nodeAt(history, row) : readBodyField(history.body(row), per);
+  const keyless = rows.find((row) => readKey(row) === undefined);
+  if (keyless !== undefined) {
+    const summary = `${nodeAt(history, keyless)}'s ${names[firstEntryOf(keyless)]} has no ${per}, which "per" names`;
+    return { summary, events: [keyless] };
+  }
+  for (const group of groupByKey(rows, (row) => JSON.stringify(readKey(row))).values()) {
+    const key = readKey(group[0]);
+    const scope = per === undefined ? '' : per === 'node' ? `at ${key}, ` : `for ${formatField(per, key)}, `;
+    /** The row that has met each entry so far. An entry that is met may occur again at any time. */
+    const met: number[] = [];
+    for (const row of group) {
+      if (selected[met.length]?.has(row)) met.push(row);
+      else if (firstEntryOf(row) > met.length) {
+        const late = group.find((other) => other > row && selected[met.length].has(other));
+        const summary = `${scope}the ${names[firstEntryOf(row)]} came too early; expected the ${names[met.length]} first`;
+        return { summary, events: late === undefined ? [row] : [row, late] };
+      }
+    }
+    if (met.length < inOrder.length)
+      return {
+        summary: `${scope}no ${names[met.length]} followed the ${names[met.length - 1]}`,
+        events: met.slice(-1),
+      };
+  }
+  return undefined;
+}
+
+function describeFilter(filter: PublicationFilter): string {
+  const { pattern } = filter;
+  const ends = Object.entries('event' in pattern ? { of: pattern.node } : { from: pattern.from, to: pattern.to });
+  const named = ends.flatMap(([word, name]) => (name === undefined ? [] : ` ${word} ${name}`));
+  return `${nounOf(filter)}${formatHaving(filter)}${named.join('')}`;
+}
+
+function nounOf({ pattern }: PublicationFilter): string {
   return 'event' in pattern ? `"${pattern.event}" event` : `${pattern.message} message`;
 }
 
-function formatHaving({ having }: ExpectedPublications): string {
+function formatHaving({ having }: PublicationFilter): string {
   return Object.keys(having).length === 0 ? '' : ` (${formatAllowed({ values: having })})`;
 }
 

@@ -4,12 +4,13 @@ import { CHECKERS } from '../../checkers/registry.js';
 import type { System } from '../banks/system/system.js';
 import type { History } from '../history/history.js';
 import { toStoredScenario } from '../history/revision.js';
-import { loadScenario } from '../scenario/load.js';
-import { parseScenario } from '../scenario/parse.js';
+import { loadScenarios } from '../scenario/load.js';
+import { parseScenario, requireOneScenario } from '../scenario/parse.js';
 import type { ScenarioRegistries } from '../scenario/registries.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { ScenarioError } from '../scenario/scenario-error.js';
 import { listPlannedRows, planOf, SECTIONS, withPlan } from '../scenario/section.js';
+import { fileOfScenarioPath } from '../support/scenario-path.js';
 import { openSystemFile, systemReference } from './open-system.js';
 
 /** The checkers, options and rules that a scenario may refer to. */
@@ -22,23 +23,30 @@ export const RECORDED_SCENARIO_CONTEXT: ScenarioRegistries = { ...SCENARIO_CONTE
 export const OWN_SCENARIO_CONTEXT: ScenarioRegistries = { ...SCENARIO_CONTEXT, isOwnText: true };
 
 /**
- * Reads a scenario file, and the system file that it names unless `system` replaces it. The keys of `config` replace the file's.
- * Throws ScenarioError.
+ * Reads a scenario file, and the system file that it names unless `system` replaces it. Returns a scenario for each combination of
+ * its matrix. The keys of `config` replace the file's. Throws ScenarioError.
  */
-export function openScenario(
+export function openCombinations(
   path: string,
   system?: System,
   config?: Scenario['config'],
   registries = SCENARIO_CONTEXT,
-): Scenario {
-  const loaded = loadScenario(path, registries, system ?? ((file) => openNamedSystem(path, file)), config);
-  const scenario = listPlannedRows(loaded, SECTIONS).reduce(
-    (one, { fromFile }) => fromFile?.(one, dirname(path)) ?? one,
-    loaded,
-  );
-  if (system?.file === undefined) return scenario;
-  // The history records the source, and a replay must not take the system that was replaced.
-  return { ...scenario, source: { ...(scenario.source as object), system: systemReference(system) } };
+): Scenario[] {
+  const source = system ?? ((name: string) => openNamedSystem(fileOfScenarioPath(path), name));
+  return loadScenarios(path, registries, source, config).map((loaded) => {
+    const scenario = listPlannedRows(loaded, SECTIONS).reduce(
+      (one, { fromFile }) => fromFile?.(one, dirname(path)) ?? one,
+      loaded,
+    );
+    if (system?.file === undefined) return scenario;
+    // The history records the source, and a replay must not take the system that was replaced.
+    return { ...scenario, source: { ...(scenario.source as object), system: systemReference(system) } };
+  });
+}
+
+/** Like `openCombinations`, for a caller that takes only one. */
+export function openScenario(...args: Parameters<typeof openCombinations>): Scenario {
+  return requireOneScenario(openCombinations(...args));
 }
 
 function openNamedSystem(scenarioFile: string, name: string): System {

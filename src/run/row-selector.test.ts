@@ -5,9 +5,10 @@ import { matchesValueRule } from './value-rule.js';
 const VALUES = [3, '3', 1, 2.5, -1, 3, 'a', true, 'true', null, undefined, [3], {}, '<masked !x>', 0, 7];
 
 test.each<ValueRule>([
-  ...[3, '3', true, 'true', 'b', '<masked x>'].map((equals) => ({ equals })),
-  { oneOf: [3, '3', 'a', 0] },
-  { noneOf: [3] },
+  ...[3, '3', true, 'true', 'b', null, '<masked x>'].map((equals) => ({ equals })),
+  { oneOf: [3, '3', 'a', 0].map((equals) => ({ equals })) },
+  { oneOf: [{ equals: 1 }, { items: [{ equals: 3 }] }, { fields: {} }] },
+  { noneOf: [{ equals: 3 }] },
   { between: [0, 3] },
   { between: [2.5, 2.5] },
   { between: [8, 9] },

@@ -47,13 +47,14 @@ function indexColumn(values: readonly unknown[]): Column {
   return {
     values,
     find(rule) {
-      if ('noneOf' in rule) return undefined;
       if ('between' in rule) {
         const start = ascending.length - firstAbove(negated, -rule.between[0]);
         const end = firstAbove(ascending, rule.between[1]);
         return { count: end - start, list: () => byNumber.slice(start, end) };
       }
-      const texts = new Set(('equals' in rule ? [rule.equals] : rule.oneOf).map(String));
+      const choices = 'oneOf' in rule ? rule.oneOf : [rule];
+      if (!choices.every((one) => 'equals' in one)) return undefined;
+      const texts = new Set(choices.map(({ equals }) => String(equals)));
       const groups = [masked, ...Array.from(texts, (text) => byText.get(text) ?? [])];
       return { count: groups.reduce((sum, { length }) => sum + length, 0), list: () => groups.flat() };
     },

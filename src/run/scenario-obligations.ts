@@ -24,6 +24,7 @@ import { listPlannedRows, SECTIONS } from '../scenario/section.js';
 import { pluralize } from '../support/pluralize.js';
 import { splitMix } from './drivers/requests.js';
 import { listStepOperations, stuckReason } from './expectations.js';
+import { listUncheckedOrders } from './expected-publications.js';
 import { isWirePattern, type MessagePattern } from './faults/fault.js';
 import { hasAdminClient } from './header.js';
 import type { UnmetExpectation } from './result.js';
@@ -191,14 +192,19 @@ export function listExpectations(
   { steps = [], emits = [], finally: finalStates = [], targets = [] }: Partial<Scenario>,
   unmet: readonly UnmetExpectation[],
   stopped: string | undefined,
+  history: History,
 ): Obligation[] {
   const expecting = steps.flatMap(listStepOperations).filter(({ expect }) => expect !== undefined);
   // The final states are alternatives.
   const places = new Set([...expecting, ...emits, ...finalStates.slice(0, 1), ...targets].map(({ where }) => where));
   for (const { where } of unmet) places.delete(where);
+  const unchecked =
+    stopped === undefined ? listUncheckedOrders(emits, history).filter((one) => places.delete(one)) : [];
+  const why = '"inOrder" was not checked, because it needs local events from a node that reports none';
   const others = [...places].map(expectationAt);
   return [
     ...unmet.map(violateExpectation),
+    ...unchecked.map((where) => expectationAt(where).open(why)),
     ...others.map((one) => (stopped === undefined ? one.met() : one.note(stopped, { isQuiet: true }))),
   ];
 }

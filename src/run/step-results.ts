@@ -3,11 +3,14 @@
 import { isRefusedResult } from '../../checkers/analysis/classify-reply.js';
 import { lastRepliesOf } from '../../checkers/analysis/replies.js';
 import { statusOfReply } from '../history/error-table.js';
+import type { SystemSpec } from '../history/header.js';
 import type { History } from '../history/history.js';
 import { withCheckFields } from '../history/meaning-view.js';
+import { maskQuotedData } from '../history/output-masking.js';
 import type { AllowedOutcome, OperationStep } from '../scenario/scenario.js';
 import { joinWithAnd, truncateText } from '../support/format-text.js';
-import { formatValueRule, matchesValueRule } from './value-rule.js';
+import type { OperationCompletion } from './clients/session.js';
+import { formatValueRule, matchesValueRule, readBodyField } from './value-rule.js';
 
 export interface StepObservation {
   /** `ok`, `refused`, `fail` or `info`. */
@@ -21,23 +24,44 @@ export interface StepObservation {
 
 /** `end` is the completion event. It has neither the code of an error nor the reply to a `raw` step, so those come from the reply. */
 export function observeStep(step: OperationStep, end: number, history: History): StepObservation {
-  const { k: ending } = history.kinds[history.kind[end]];
+  const { k: outcome } = history.kinds[history.kind[end]];
   const translated = history.header.spec.meanings && withCheckFields(history).body(end);
-  const recorded = {
-    outcome: ending,
-    fields: history.body(end),
-    why: history.why(end),
-    ...(translated && { translated }),
-  };
-  const lastReply = ending === 'ok' && step.raw === undefined ? undefined : lastRepliesOf(history).get(end);
-  const { type, msg_id: _msgId, in_reply_to: _inReplyTo, ...reply } = lastReply ? history.body(lastReply.row) : {};
+  const recorded = { outcome, fields: history.body(end), why: history.why(end), ...(translated && { translated }) };
+  const lastReply = outcome === 'ok' && step.raw === undefined ? undefined : lastRepliesOf(history).get(end);
+  return interpretEnding(step, recorded, lastReply && history.body(lastReply.row), history.header.spec);
+}
+
+/** Decides during the run whether a step is done. The verdict comes from the history. */
+export function meetsExpectation(
+  step: OperationStep,
+  { kind, result, ownResult = result, why = '', reply }: OperationCompletion,
+  spec: SystemSpec,
+): boolean {
+  const lastReply = kind === 'ok' && step.raw === undefined ? undefined : reply;
+  const observed = interpretEnding(
+    step,
+    { outcome: kind, fields: ownResult, translated: result, why },
+    lastReply,
+    spec,
+  );
+  return step.expect?.some((allowed) => meets(allowed, observed)) ?? true;
+}
+
+function interpretEnding(
+  step: OperationStep,
+  recorded: StepObservation,
+  lastReply: Record<string, unknown> | undefined,
+  spec: SystemSpec,
+): StepObservation {
+  const { type, msg_id: _msgId, in_reply_to: _inReplyTo, ...reply } = lastReply ?? {};
   if (type === 'error')
     return { ...recorded, fields: { code: reply.code, ...(step.raw && reply), ...recorded.fields } };
   const isRawReply = lastReply !== undefined && step.raw !== undefined;
   const observed = isRawReply ? { outcome: 'ok', fields: { type, ...reply }, why: '' } : recorded;
   // A history has every result as an `ok`, also one that says by its `result`, `ok` or status that the request did not succeed.
-  const status = statusOfReply(history.header.spec, { status: observed.fields.status }) ?? 0;
-  if (observed.outcome !== 'ok' || !isRefusedResult({ ...observed.fields, ...translated, status })) return observed;
+  const status = statusOfReply(spec, { status: observed.fields.status }) ?? 0;
+  if (observed.outcome !== 'ok' || !isRefusedResult({ ...observed.fields, ...recorded.translated, status }))
+    return observed;
   return { ...observed, outcome: status >= 500 ? 'info' : 'refused' };
 }
 
@@ -46,13 +70,6 @@ export function meets(allowed: AllowedOutcome, { outcome, fields, translated }: 
   return Object.entries(allowed.values).every(([name, rule]) =>
     [fields, translated ?? fields].some((one) => matchesValueRule(rule, readBodyField(one, name))),
   );
-}
-
-/** Returns a field, or the part of one that a path such as `legs.0.balance` leads to. */
-export function readBodyField(fields: Record<string, unknown>, name: string): unknown {
-  const path = Object.hasOwn(fields, name) ? [name] : name.split('.');
-  const readOwn = (value: unknown, key: string) => (Object.hasOwn(Object(value), key) ? Object(value)[key] : undefined);
-  return path.reduce<unknown>(readOwn, fields);
 }
 
 function listExpectedFields(allowed: readonly AllowedOutcome[]): string[] {
@@ -80,9 +97,12 @@ export function formatObserved(
   { outcome, fields, translated = {}, why }: StepObservation,
   allowed: readonly AllowedOutcome[],
 ): string {
-  const values = [...new Set([...Object.keys(fields), ...listExpectedFields(allowed)])].flatMap((name) => {
+  const expected = listExpectedFields(allowed);
+  const values = [...new Set([...Object.keys(fields), ...expected])].flatMap((name) => {
     const value = readBodyField({ ...translated, ...fields }, name);
-    return value === undefined || typeof value === 'object' || value === why ? [] : `${name} ${value}`;
+    if (typeof value === 'object')
+      return expected.includes(name) ? `${name} ${quoteRawBody(maskQuotedData(value, name))}` : [];
+    return value === undefined || value === why ? [] : `${name} ${value}`;
   });
   return `${outcome}${why === '' ? '' : ` (${why})`}${values.length === 0 ? '' : ` with ${values.join(', ')}`}`;
 }
@@ -97,6 +117,6 @@ export function formatAllowed(allowed: AllowedOutcome): string {
 
 const MAX_QUOTED_LENGTH = 120;
 
-export function quoteRawBody(body: object): string {
+export function quoteRawBody(body: object | null): string {
   return truncateText(JSON.stringify(body), MAX_QUOTED_LENGTH);
 }

@@ -75,7 +75,7 @@ test('parses a scenario that sets every key', () => {
       think: { uniform: [1e6, 2.5e6] },
       route: 'any',
     },
-    finally: [{ balances: { n1: { oneOf: [1, 2] } }, where: '18:10' }],
+    finally: [{ balances: { n1: { oneOf: [{ equals: 1 }, { equals: 2 }] } }, where: '18:10' }],
     network: { delay: { exponential: 5e6 }, order: 'any', loss: 0.1, duplicate: 1, inbox: 1e6 },
     faults: [
       {
@@ -234,7 +234,7 @@ test('accepts a scenario written as JSON', () => {
   const [n1, n2] = scenario.nodes;
   const places = {
     nodes: [n1, { ...n2, run: { ...n2!.run, where: expect.any(String) } }],
-    finally: [{ balances: { n1: { oneOf: [1, 2] } }, where: expect.any(String) }],
+    finally: [{ balances: { n1: { oneOf: [{ equals: 1 }, { equals: 2 }] } }, where: expect.any(String) }],
   };
   expect({ ...same, again }).toEqual({ ...scenario, ...places, again: source });
 });

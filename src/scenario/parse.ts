@@ -2,11 +2,13 @@ import { basename } from 'node:path';
 import { SYSTEMS } from '../banks/registry.js';
 import type { System } from '../banks/system/system.js';
 import { FAULTS } from '../run/faults/registry.js';
+import { fileOfScenarioPath } from '../support/scenario-path.js';
 import { PLACEHOLDER_START } from '../support/secret-placeholders.js';
 import { assumeSystem, reportMissingNode } from './advice/assume-system.js';
 import { createScenarioDocument, type EditableDocument, MAX_FOUND_ERRORS, type ScenarioDocument } from './document.js';
 import { fillPlaceholders } from './fill-placeholders.js';
 import { reportSchemaErrors } from './find-errors.js';
+import { type Combination, expandMatrix } from './matrix.js';
 import { migrateScenario } from './migrate.js';
 import { type CompleteRegistries, type ScenarioRegistries, withOwnSystem } from './registries.js';
 import { resolveScenario } from './resolve/resolve.js';
@@ -25,18 +27,60 @@ const MAX_PROBLEMS = 40;
 /** The system to use whatever `system:` says, or a function that loads the system file that `system:` names. */
 export type SystemSource = System | ((path: string) => System);
 
+interface ParseOptions {
+  isFile?: boolean;
+  /** Its keys replace those in the text. */
+  config?: Scenario['config'] | undefined;
+  /** Selects among the combinations of a matrix, as in `nodes=3`. */
+  combination?: string | undefined;
+}
+
+/** Like `parseScenarios`, for a caller that takes only one. */
+export function parseScenario(...args: Parameters<typeof parseScenarios>): Scenario {
+  return requireOneScenario(parseScenarios(...args));
+}
+
+/** Throws ScenarioError if these are several combinations of a matrix. */
+export function requireOneScenario([first, ...others]: readonly Scenario[]): Scenario {
+  if (others.length === 0) return first;
+  const message = `has a matrix with ${others.length + 1} combinations, but only one can be used here`;
+  const expected = `a combination after the path, as in ${first.file}`;
+  throw new ScenarioError([{ file: fileOfScenarioPath(first.file), line: 0, column: 0, message, expected }]);
+}
+
 /**
- * Parses and validates a scenario. `file` is the name used in error messages, and `registries` lists the systems,
- * faults and checkers that the scenario may name. The keys of `config` replace those in the text. Throws a ScenarioError
- * with the errors in file order.
+ * Parses and validates a scenario, and returns one for each combination of its matrix. `file` is the name used in error messages,
+ * and `registries` lists the systems, faults and checkers that the scenario may name. Throws a ScenarioError with the errors in
+ * file order.
  */
-export function parseScenario(
+export function parseScenarios(
   text: string,
   file: string,
   registries: ScenarioRegistries,
   source?: SystemSource,
-  { isFile = false, config }: { isFile?: boolean; config?: Scenario['config'] | undefined } = {},
-): Scenario {
+  options: ParseOptions = {},
+): Scenario[] {
+  const { document, tree } = readDocument(text, file);
+  const combinations = expandMatrix(tree, options.combination, Object.keys(options.config ?? {}), document.reportAt);
+  const isPlain = combinations.length === 1 && combinations[0].name === undefined;
+  if (!isPlain && document.problems(1).length > 0) return reject(document);
+  return combinations.map((combination) => {
+    if (combination.name === undefined)
+      return parseCombination(document, text, combination, registries, source, options);
+    const own: EditableDocument = createScenarioDocument(file, text, () => rejectEarly(own));
+    own.setTree(combination.tree);
+    try {
+      return parseCombination(own, text, combination, registries, source, options);
+    } catch (error) {
+      if (!(error instanceof ScenarioError)) throw error;
+      const [first, ...others] = error.problems;
+      const help = [...(first.help ?? []), `in the combination ${combination.name}`];
+      throw new ScenarioError([{ ...first, help }, ...others]);
+    }
+  });
+}
+
+function readDocument(text: string, file: string): { document: EditableDocument; tree: YamlMap } {
   const document: EditableDocument = createScenarioDocument(file, text, () => rejectEarly(document));
   const tree = readYaml(text, (offset, message, expected, nearest) =>
     document.reportAt(offset, { message, ...(expected && { expected }), ...(nearest && { nearest }) }),
@@ -59,6 +103,17 @@ export function parseScenario(
     document.reportAt(tree.start, { message: 'this file is a system, not a scenario', expected });
     return reject(document);
   }
+  return { document, tree };
+}
+
+function parseCombination(
+  document: EditableDocument,
+  text: string,
+  { name: combination, tree }: Combination,
+  registries: ScenarioRegistries,
+  source: SystemSource | undefined,
+  { isFile = false, config }: ParseOptions,
+): Scenario {
   const complete = withSystem({ systems: SYSTEMS, faults: FAULTS, ...registries }, document.value.system, source);
   const isKnown = typeof document.value.system === 'string' && Object.hasOwn(complete.systems, document.value.system);
   if (isKnown) reportMissingNode(document, complete);
@@ -71,7 +126,7 @@ export function parseScenario(
   const hasFoundAll = reportSchemaErrors(document, expanded, complete, validatorOf(registries, complete, name));
   if (!hasFoundAll) return rejectEarly(document);
   const isMigrated = migrateScenario(document, complete.systems[name]);
-  const scenario = resolveScenario(document, complete);
+  const scenario = resolveScenario(document, complete, combination);
   if (document.problems(1).length > 0) return reject(document);
   if (isMigrated) scenario.isMigrated = true;
   if (config !== undefined) scenario.hasConfigOverride = true;

@@ -12,7 +12,7 @@ import type { SimulatorChoice } from './simulator-choice.js';
 export interface Scenario {
   /** The title. */
   name: string;
-  /** The source file, for messages. It is never written to a simulated history. */
+  /** The source file, with the combination of its matrix (see scenario-path.ts). It is never written to a simulated history. */
   file: string;
   /** The lines of the file, by key. Absent if the scenario was not read from a file. */
   lines?: Record<string, number>;
@@ -40,7 +40,7 @@ export interface Scenario {
   features?: string[];
   /** The named requirements that it tests, including those of its steps. Absent if there are none. */
   requirements?: string[];
-  emits?: ExpectedPublications[];
+  emits?: (ExpectedPublications | ExpectedOrder)[];
   finally?: ExpectedFinalState[];
   /** `inbox` is the maximum time between the delivery of a message and its handling by a simulated node. */
   network: { delay: DurationDistribution; order: 'fifo' | 'any'; loss: number; duplicate: number; inbox: number };
@@ -193,6 +193,8 @@ export interface OperationStep {
   /** The step's name in messages and references. */
   as?: string;
   expect?: AllowedOutcome[];
+  /** For how long the operation is repeated until it meets `expect`. */
+  retry?: number;
   /** The requirement that a node breaks if it misses `expect`. */
   requirement?: string;
   /** line:column of the step, for messages. */
@@ -203,10 +205,14 @@ export interface OperationStep {
 export type AllowedOutcome = { outcome: string } | { values: Record<string, ValueRule> };
 
 export type ValueRule =
-  | { equals: string | number | boolean }
+  | { equals: string | number | boolean | null }
   | { between: [number, number] }
-  | { oneOf: (string | number)[] }
-  | { noneOf: (string | number)[] };
+  | { oneOf: ValueRule[] }
+  | { noneOf: ValueRule[] }
+  /** A map with at least these fields. Without any, an empty map. */
+  | { fields: Record<string, ValueRule> }
+  /** A list with exactly these items. */
+  | { items: ValueRule[] };
 
 /** Expected final balances by account. Accounts that are not listed may have any balance. */
 export interface ExpectedFinalState {
@@ -216,10 +222,23 @@ export interface ExpectedFinalState {
 
 export type ScenarioExpectation = { verdict: 'pass' | 'unknown' } | { fail: string[] };
 
-/** An entry of `emits`. `pattern` and `having` select messages or local events, and each of those must match `expect`. */
-export interface ExpectedPublications {
+/** Selects messages or local events. */
+export interface PublicationFilter {
   pattern: TriggerPattern;
   having: Record<string, ValueRule>;
+}
+
+/** An entry of `emits`: each of `inOrder` must occur, and none before the one that precedes it. */
+export interface ExpectedOrder {
+  inOrder: PublicationFilter[];
+  /** `node` or a field. The order must hold for each of its values. */
+  per?: string;
+  requirement?: string;
+  where: string;
+}
+
+/** An entry of `emits`: each selected message or local event must match `expect`. */
+export interface ExpectedPublications extends PublicationFilter {
   expect: Record<string, ValueRule>;
   /** The default is at least one. */
   count?: ValueRule;

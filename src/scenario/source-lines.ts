@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import type { Obligation } from '../../checkers/core/obligations/obligation.js';
+import { fileOfScenarioPath } from '../support/scenario-path.js';
 import type { ScenarioDocument } from './document.js';
 import { parseCheckEntry } from './resolve/checks.js';
 import type { Scenario } from './scenario.js';
@@ -35,7 +36,7 @@ export function locateObligations(
 ): Obligation[] {
   return obligations.map((one) => {
     const line = lines && (lines[one.source] ?? /^(\d+):\d+$/.exec(one.source)?.[1]);
-    return line === undefined ? one : { ...one, source: `${basename(file)}:${line}` };
+    return line === undefined ? one : { ...one, source: `${basename(fileOfScenarioPath(file))}:${line}` };
   });
 }
 

@@ -3,6 +3,7 @@ import type { Scenario } from '../../scenario/scenario.js';
 import { ScenarioError, type ScenarioProblem } from '../../scenario/scenario-error.js';
 import { MAX_SCENARIO_NODES } from '../../scenario/schema/nodes.js';
 import { readYaml } from '../../scenario/yaml/tree.js';
+import { fileOfScenarioPath } from '../../support/scenario-path.js';
 import { UsageError } from '../usage-error.js';
 import { parseCountFlag } from './numbers.js';
 import type { ParsedOptions } from './run-request.js';
@@ -32,16 +33,16 @@ export function ensureMutantHasNodes(flags: Pick<ParsedOptions, 'mutant' | 'node
 }
 
 /** Opens a scenario with the settings of `--config`. Throws UsageError if it is valid only without them, and otherwise what `open` throws. */
-export function openWithSettings(
+export function openWithSettings<Opened extends Scenario | Scenario[]>(
   flags: readonly string[] = [],
-  open: (config?: Scenario['config']) => Scenario,
-): Scenario {
+  open: (config?: Scenario['config']) => Opened,
+): Opened {
   if (flags.length === 0) return open();
   try {
     return open(Object.fromEntries(flags.flatMap(parseSettings)));
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
-    const { file } = open();
+    const file = fileOfScenarioPath(([open()].flat()[0] as Scenario).file);
     const problem = error.problems[0]!;
     throw flagProblemError('--config', { ...problem, message: `in ${file}, ${problem.message}` });
   }

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { System } from '../../banks/system/system.js';
-import { openScenario, SCENARIO_CONTEXT } from '../../run/open-scenario.js';
+import { openCombinations, SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { testbedOf } from '../../run/testbed.js';
 import { withSeed } from '../../scenario/overrides.js';
 import type { Scenario } from '../../scenario/scenario.js';
@@ -98,7 +98,7 @@ export function openScenarios(
   const scenarios: Scenario[] = [];
   for (const file of files) {
     try {
-      scenarios.push(openWithSettings(settings, (config) => openScenario(file, system, config, registries)));
+      scenarios.push(...openWithSettings(settings, (config) => openCombinations(file, system, config, registries)));
     } catch (error) {
       if (!(error instanceof ScenarioError)) throw error;
       problems.push(...error.problems);

@@ -51,7 +51,7 @@ export const addConformCommand: AddCommand = (program, console, finish) => {
       'sim',
       'run in the deterministic simulator, which adds disk faults and a generated search, and shrink the first failure',
     ),
-    declareOption('config', "set a key of the system's configuration in the derived scenarios (repeatable)"),
+    declareOption('config', "set a key of the system's configuration in every scenario (repeatable)"),
     'first',
     'only',
     declareOption('for', 'start no further scenario after this time, such as 10m, and list the rest as not tested'),

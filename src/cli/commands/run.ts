@@ -92,8 +92,9 @@ export async function runScenarioFiles(
   try {
     const system = resolveSystemFlag(request.system);
     const found = resolveScenarioFiles(files, { system, request });
-    ensureSingleExternalRun(request, found.length);
-    planned = planRuns(openScenarios(found, system, request), request, contextOf(console), {
+    const scenarios = openScenarios(found, system, request);
+    ensureSingleExternalRun(request, scenarios.length);
+    planned = planRuns(scenarios, request, contextOf(console), {
       onSkipped,
     });
   } catch (error) {

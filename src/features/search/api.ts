@@ -9,6 +9,8 @@ import {
 import type { ExploreScenarioOptions } from '../../api/option-types.js';
 import type { SearchSummary } from '../../api/search-summary.js';
 import type { AppContext } from '../../app/context.js';
+import { EXIT } from '../../app/exit-code.js';
+import { openWithSettings } from '../../app/options/deployment-settings.js';
 import type { RunRequest } from '../../app/options/run-request.js';
 import { saveScenarioDocument } from '../../app/scenario-files.js';
 import { UsageError } from '../../app/usage-error.js';
@@ -23,7 +25,7 @@ import { exploreWholeProgram } from './session/explore-program.js';
 import type { ExploreReport } from './session/explore-report.js';
 import { type ExploredScenario, exploreScenario } from './session/explore-scenario.js';
 import { exploreSystem } from './session/explore-system.js';
-import { openExploredScenario } from './session/explore-target.js';
+import { openExploredScenarios } from './session/explore-target.js';
 import { formatExploration } from './session/explore-text.js';
 import { omittedFaultsOf } from './session/fault-choice.js';
 import { countKnownRuns } from './session/known-failures.js';
@@ -152,14 +154,22 @@ async function exploreArgument(
     ensureSystemName(given, 'explore');
     return exploreSystem(given as string, request, context);
   }
-  const opened = typeof given === 'string' ? openExploredScenario(given) : openScenarioArgument(given, 'explore');
-  if (opened === undefined) return exploreSystem(given as string, request, context);
-  if (!isLoadableSystem(opened.definition))
-    throw new UsageError(
-      `explore runs seeds in other processes, which cannot load the system object ${opened.system}. Give the scenario the path of the file that exports the system.`,
-    );
-  if (request.nats !== undefined) await ensureTimersAdvance();
-  // The report gives a command for each failing seed, which needs a file.
-  const file = typeof given === 'string' ? opened.file : saveScenarioDocument(opened, request.out, 'scenario');
-  return exploreScenario({ ...opened, file }, request, context);
+  const isPath = typeof given === 'string';
+  const scenarios = isPath
+    ? openExploredScenarios(given, request.config)
+    : openWithSettings(request.config, (config) => openScenarioArgument(given, 'explore', undefined, config));
+  if (scenarios === undefined) return exploreSystem(given as string, request, context);
+  let latest: ExploredScenario | undefined;
+  for (const opened of scenarios) {
+    if (!isLoadableSystem(opened.definition))
+      throw new UsageError(
+        `explore runs seeds in other processes, which cannot load the system object ${opened.system}. Give the scenario the path of the file that exports the system.`,
+      );
+    if (request.nats !== undefined) await ensureTimersAdvance();
+    // The report gives a command for each failing seed, which needs a file.
+    const file = isPath ? opened.file : saveScenarioDocument(opened, request.out, 'scenario');
+    latest = await exploreScenario({ ...opened, file }, request, context);
+    if (latest.code !== EXIT.asExpected || latest.error !== undefined) break;
+  }
+  return latest!;
 }

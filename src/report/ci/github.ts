@@ -9,6 +9,7 @@ import { maskReportText } from '../../history/output-masking.js';
 import { groupByKey } from '../../support/collections.js';
 import { truncateText } from '../../support/format-text.js';
 import { pluralize } from '../../support/pluralize.js';
+import { fileOfScenarioPath } from '../../support/scenario-path.js';
 import { escapeTerminalData } from '../escape.js';
 import { deriveReportOutcome } from '../outcome.js';
 import { formatSeedSuffix, formatUnmetExpectation, type Report, reportTitle, rerunCommandOf } from '../report.js';
@@ -151,7 +152,7 @@ export function renderGithubAnnotations(
     same.slice(0, MAX_ANNOTATIONS),
   );
   const commands = shown.map(({ level, title, message, command, file, line }) => {
-    const path = file === undefined ? undefined : locate(file);
+    const path = file === undefined ? undefined : locate(fileOfScenarioPath(file));
     const properties = Object.entries({ file: path, line: path && line, title: maskReportText(title) })
       .filter(([, value]) => value !== undefined)
       .map(([name, value]) => `${name}=${escapeProperty(String(value))}`);

@@ -4,6 +4,7 @@ import type { Verdict } from '../../../checkers/core/verdict.js';
 import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
 import { maskReportText } from '../../history/output-masking.js';
 import { pluralize } from '../../support/pluralize.js';
+import { fileOfScenarioPath } from '../../support/scenario-path.js';
 import { escapeXml, escapeXmlData } from '../escape.js';
 import { deriveReportOutcome } from '../outcome.js';
 import {
@@ -158,7 +159,12 @@ function renderSuite(report: Report, name: string, options: CaseOptions): { text
   const totals = countResults(cases);
   const time = (report.seconds ?? 0).toFixed(3);
   const { file = report.history } = report;
-  const attributes = formatAttributes({ name, ...totals, time, ...(file !== undefined && { file }) });
+  const attributes = formatAttributes({
+    name,
+    ...totals,
+    time,
+    ...(file !== undefined && { file: fileOfScenarioPath(file) }),
+  });
   const properties = {
     outcome: deriveReportOutcome(report).kind,
     ...(report.system !== '' && { system: report.system, seed: report.seed }),

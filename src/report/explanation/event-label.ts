@@ -71,6 +71,7 @@ const RUN_LABELS = new Map([
   ['reference', 'a request uses an earlier result,'],
   ['trials', 'the trials end,'],
   ['unresolved', 'a request lacks an earlier result,'],
+  ['retry', 'a step is tried again,'],
   ['episode', 'an episode of faults begins,'],
   ['calm', 'the calm phase begins'],
   ['healed', 'all faults end'],

@@ -1,9 +1,10 @@
 import type { Resharder } from '../../banks/system/resharding.js';
 import type { Timer } from '../../hosts/node-api/program.js';
+import type { OperationStep } from '../../scenario/scenario.js';
 import type { EarlierResults } from '../clients/earlier-results.js';
 import type { ClientOperation } from '../clients/operation.js';
 import type { RunPlacement } from '../clients/placement.js';
-import type { ClientSession } from '../clients/session.js';
+import type { ClientSession, OperationCompletion } from '../clients/session.js';
 import type { NodeAliases } from '../faults/aliases.js';
 import type { Episode, PlannedFault, WaitCondition } from '../faults/fault.js';
 import type { Patience } from '../patience.js';
@@ -83,6 +84,10 @@ export interface DriverContext extends WorkloadContext {
   probe(node: string): void;
   /** Records that the driver gives up before its last operation. The run then cannot pass. */
   recordStuck(why: string): void;
+  /** Whether a step has got what it expects. */
+  meetsExpectation(step: OperationStep, completion: OperationCompletion): boolean;
+  /** Records that the client's next operation is another attempt at its last step. */
+  recordRetry(client: string): void;
   patience?: Patience | undefined;
   /** Starts the faults of an episode. Those of a workload without episodes start with the driver. */
   beginEpisode(episode: Episode): void;

@@ -1,5 +1,6 @@
 import type { Scenario } from '../../scenario/scenario.js';
 import { isDrivenBySection } from '../../scenario/section.js';
+import { listStepOperations } from '../expectations.js';
 import { runCalmPhase } from './calm-phase.js';
 import type { ClientDriver } from './driver.js';
 import { createRequestGenerator } from './requests.js';
@@ -44,5 +45,6 @@ export function countPlannedOperations(scenario: Pick<Scenario, 'workload' | 'st
   const { workload, steps = [] } = scenario;
   if (isDrivenBySection(scenario)) return undefined;
   if (workload !== undefined) return isTimedWorkload(workload) ? undefined : workload.operations;
+  if (steps.flatMap(listStepOperations).some(({ retry }) => retry !== undefined)) return undefined;
   return steps.reduce((sum, step) => sum + ('together' in step ? step.together.length : 'client' in step ? 1 : 0), 0);
 }

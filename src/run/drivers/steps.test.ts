@@ -20,6 +20,9 @@ function timeline(steps: readonly ScenarioStep[]): string[] {
   const operations = { read: {} as ClientOperation, pay: {} as ClientOperation };
   const toggleFault = (what: string, fault: number) => void trace.push(`${now} fault ${fault} ${what}s`);
   const ports = {
+    now: () => now,
+    meetsExpectation: () => true,
+    recordRetry: () => {},
     sessions,
     operations,
     placement: createTestPlacement(),

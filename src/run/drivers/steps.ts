@@ -7,13 +7,13 @@ import { interceptOperation } from '../clients/intercept-operation.js';
 import { type ClientOperation, nodesServing } from '../clients/operation.js';
 import type { RunPlacement } from '../clients/placement.js';
 import { createRawOperation } from '../clients/raw-operation.js';
-import type { ClientSession, OperationCompletion } from '../clients/session.js';
+import type { ClientSession, OperationCompletion, OperationRequest } from '../clients/session.js';
 import { listStepOperations } from '../expectations.js';
 import { type NodeAliases, replaceAliases } from '../faults/aliases.js';
 import type { WaitCondition } from '../faults/fault.js';
 import type { DriverContext } from './driver.js';
 
-export interface StepExecutorPorts {
+export interface StepExecutorPorts extends Pick<DriverContext, 'now' | 'meetsExpectation' | 'recordRetry'> {
   sessions: ReadonlyMap<string, Pick<ClientSession, 'perform'>>;
   operations: Readonly<Record<string, ClientOperation>>;
   placement: RunPlacement;
@@ -40,6 +40,9 @@ export interface StepPorts extends StepExecutorPorts {
 
 export function stepExecutorPortsOf(context: DriverContext): StepExecutorPorts {
   return {
+    now: context.now,
+    meetsExpectation: context.meetsExpectation,
+    recordRetry: context.recordRetry,
     sessions: context.clients,
     operations: context.operations,
     placement: context.placement,
@@ -159,7 +162,7 @@ export function createStepExecutor(
       const written = { at: node, name, operation, arguments: args };
       const request = ports.results?.fill(written, references) ?? written;
       if (!('why' in request))
-        return ports.sessions.get(client)!.perform(request, (completion) => end(step, finish, completion));
+        return performWithRetry(step, request, ports, (completion) => end(step, finish, completion));
       const source = findOpenSource(step, sourceOfReference(request.from));
       if (source !== undefined) return void waiters.get(source)!.push(() => send(finish));
       ports.results!.recordMissing(request, client);
@@ -201,6 +204,34 @@ export function createStepExecutor(
       finishOne();
     },
   };
+}
+
+const MIN_RETRY_PAUSE = 10e6;
+
+/**
+ * Performs a request, and repeats it for as long as the step says. A pause is a quarter of the time so far, so that a long wait takes
+ * few attempts. The last attempt starts when the time is up.
+ */
+function performWithRetry(
+  step: OperationStep,
+  request: OperationRequest,
+  ports: StepExecutorPorts,
+  done: (completion?: OperationCompletion) => void,
+): void {
+  const session = ports.sessions.get(step.client)!;
+  const { retry } = step;
+  if (retry === undefined) return session.perform(request, done);
+  const start = ports.now();
+  const attempt = (isLast: boolean): void =>
+    session.perform(request, (completion) => {
+      const elapsed = ports.now() - start;
+      if (isLast || elapsed >= retry || completion === undefined || ports.meetsExpectation(step, completion))
+        return done(completion);
+      ports.recordRetry(step.client);
+      const pause = Math.max(MIN_RETRY_PAUSE, Math.round(elapsed / 4));
+      ports.wait(Math.min(pause, retry - elapsed), () => attempt(elapsed + pause >= retry));
+    });
+  attempt(false);
 }
 
 function describeCondition(condition: WaitCondition): string {

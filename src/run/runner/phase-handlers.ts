@@ -7,6 +7,7 @@ import type { DriverContext, RunPorts } from '../drivers/driver.js';
 import { describeGivenFailure, runGiven } from '../drivers/given.js';
 import { hasAdminClient, isAuxiliaryClient, stdioNodesOf } from '../header.js';
 import { patienceOf } from '../patience.js';
+import { meetsExpectation } from '../step-results.js';
 import { createUnsupportedFeatureEvent } from '../unsupported-features.js';
 import { type ActiveRun, awaitRunSettled, type PhaseHandler, recordSettled } from './active-run.js';
 import { isNodeUnresponsive } from './components.js';
@@ -254,6 +255,8 @@ function createDriverContext(active: ActiveRun): DriverContext {
       if (!stdioNodesOf(run.scenario).has(node)) components.supervisor.ping(node);
     },
     recordStuck: (why) => void run.record({ v: 'run', k: 'stalled', why }),
+    meetsExpectation: (step, completion) => meetsExpectation(step, completion, run.header.spec),
+    recordRetry: (client) => void run.record({ v: 'run', k: 'retry', body: JSON.stringify({ client }) }),
     patience: patienceOf(run.scenario),
     interpretProbe: createProbeInterpreter(run.header),
     beginEpisode(episode) {

@@ -30,7 +30,7 @@ export const WORD_SYNONYMS: Readonly<Record<string, string>> = {
   linearizability: 'linear knossos',
   serializability: 'elle isolation',
   read: 'get query balance ryw',
-  repeat: 'repetitions runs times trials retries matrix strategy loop',
+  repeat: 'repetitions runs times trials retries strategy loop',
 
   together: 'concurrent simultaneously race batch par',
   wait: 'sleep delay advance tick',

@@ -6,6 +6,7 @@ import { traitsOf } from '../../history/traits.js';
 import { accountsByCluster } from '../../run/clients/account-sampler.js';
 import { MIGRATION_FEATURE } from '../../run/clients/migration.js';
 import { didYouMean } from '../../support/did-you-mean.js';
+import { joinScenarioPath } from '../../support/scenario-path.js';
 import type { ScenarioDocument } from '../document.js';
 import { withoutMatchingDigest } from '../plan-digest.js';
 import type { CompleteRegistries } from '../registries.js';
@@ -31,7 +32,11 @@ import { resolveWorkload } from './workload.js';
  * Fills in defaults and runs the checks that JSON Schema cannot express. Sections that already have errors are skipped,
  * so that no error is reported twice. The result is usable only if `document` has no errors afterwards.
  */
-export function resolveScenario(document: ScenarioDocument, registries: CompleteRegistries): Scenario {
+export function resolveScenario(
+  document: ScenarioDocument,
+  registries: CompleteRegistries,
+  combination?: string,
+): Scenario {
   const systemName = String(document.value.system);
   const system = Object.hasOwn(registries.systems, systemName) ? registries.systems[systemName] : undefined;
   addMutantConfig(document, system);
@@ -97,10 +102,10 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
   if (workload?.episodes && !registries.allowUnknownNames) checkFaultsInEpisodes(document, faults, workload.episodes);
 
   // The title is recorded with the source, because a history does not keep the file's name.
-  const name = String(value.scenario ?? document.file.split(/[\\/]/).at(-1)!.slice(0, MAX_TITLE_LENGTH));
+  const name = titleOf(document, combination);
   return withMovingClients({
     name,
-    file: document.file,
+    file: joinScenarioPath(document.file, combination),
     system: system?.name ?? String(value.system),
     definition: system!,
     seed: (value.seed as number | undefined) ?? 1,
@@ -126,7 +131,9 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     limits: document.isValid(['limits'])
       ? resolveLimits(document, system?.limits, config && system?.maxIdleMs?.(config), traits.hasShortTimeout)
       : DEFAULT_LIMITS,
-    source: withoutMatchingDigest(value.scenario === undefined ? { scenario: name, ...value } : value),
+    source: withoutMatchingDigest(
+      value.scenario === undefined ? { scenario: name, ...value } : { ...value, scenario: name },
+    ),
   });
 }
 
@@ -135,6 +142,12 @@ const DEFAULT_INBOX = 2e6;
 /** The clients of an isolated member must get to send several requests during one partition. */
 const SHORT_TIMEOUT = 2e9;
 const DEFAULT_LIMITS: ScenarioLimits = { quiet: 500e6, settle: 30e9, timeout: 5e9, start: 10e9 };
+
+function titleOf({ value, file }: ScenarioDocument, combination: string | undefined): string {
+  if (value.scenario !== undefined && combination === undefined) return String(value.scenario);
+  const suffix = combination === undefined ? '' : ` [${combination}]`.slice(-MAX_TITLE_LENGTH);
+  return String(value.scenario ?? file.split(/[\\/]/).at(-1)).slice(0, MAX_TITLE_LENGTH - suffix.length) + suffix;
+}
 
 interface Deployment {
   nodes: readonly string[];

@@ -10,8 +10,7 @@ import { accountsInArguments } from '../../run/clients/operation.js';
 import { getOrCreate } from '../../support/collections.js';
 import { joinWithOr } from '../../support/format-text.js';
 import type { ScenarioDocument } from '../document.js';
-import type { AllowedOutcome, OperationStep, ProbeStep, Scenario, ScenarioStep, ValueRule } from '../scenario.js';
-import { STEP_OUTCOMES } from '../schema/steps.js';
+import type { OperationStep, ProbeStep, Scenario, ScenarioStep } from '../scenario.js';
 import { MAX_SCENARIO_CLIENTS } from '../schema/workload.js';
 import type { SectionContext } from '../section.js';
 import type { FieldPath } from '../validate/field-error.js';
@@ -19,12 +18,11 @@ import { describeChoices } from '../validate/phrases.js';
 import { unknownNameFields } from '../validate/unknown-name.js';
 import { resolveDuration } from './durations.js';
 import { isFaultStep } from './faults.js';
-import { possibleResults } from './possible-results.js';
 import { resolveRawRequest } from './raw-steps.js';
 import { resolveReferences } from './references.js';
 import { checkMigration, rejectAdminName, resolveReshardingStep } from './resharding.js';
+import { resolveStepExpectation } from './step-expectation.js';
 import { resolveUntilStep, type UntilContext } from './until.js';
-import { resolveValueRule } from './value-rules.js';
 
 type RawMap = Record<string, unknown>;
 
@@ -47,8 +45,8 @@ interface StepContext extends UntilContext {
   allowUnknownNames: boolean;
   /** See `ReferenceScope.earlier`. */
   earlier: Set<string>;
-  /** The names defined with `as` so far. */
-  names: Set<string>;
+  /** The step that has defined each name with `as`. */
+  names: Map<string, RawMap>;
   /** The number of each fault that a step starts, by step index. */
   faults: Map<number, number>;
   /** The same by `as`, for the steps so far. */
@@ -60,13 +58,17 @@ interface StepContext extends UntilContext {
 /** Resolves the steps that passed schema validation. */
 export function resolveSteps(
   document: ScenarioDocument,
-  about: Omit<StepContext, 'document' | 'names' | 'faults' | 'namedFaults' | 'followsMistake' | 'aliases'>,
+  about: Omit<
+    StepContext,
+    'document' | 'names' | 'aliasSteps' | 'faults' | 'namedFaults' | 'followsMistake' | 'aliases'
+  >,
 ): { steps: Scenario['steps']; resolveRequest: SectionContext['resolveRequest'] } {
   const raw = Array.isArray(document.value.steps) ? document.value.steps : [];
   const context: StepContext = {
     ...about,
     document,
-    names: new Set(),
+    names: new Map(),
+    aliasSteps: new Map(),
     faults: new Map(),
     namedFaults: new Map(),
     followsMistake: false,
@@ -138,10 +140,11 @@ function resolveProbeStep(
   return { probe: node, ...(typeof requirement === 'string' && { requirement }), where: document.where(path) };
 }
 
-function resolveFaultStep(context: StepContext, { as }: RawMap, path: FieldPath): number {
+function resolveFaultStep(context: StepContext, step: RawMap, path: FieldPath): number {
+  const { as } = step;
   const number = context.faults.get(path[1] as number)!;
   if (as === undefined) return number;
-  registerName(context, String(as), path);
+  registerName(context, step, path);
   context.namedFaults.set(String(as), number);
   return number;
 }
@@ -165,12 +168,14 @@ function resolveHealStep(
   return 0;
 }
 
-function registerName({ document, names }: StepContext, name: string, path: FieldPath): void {
-  if (names.has(name)) {
+/** An equal step may define a name again, because a list of steps may be used twice. */
+function registerName({ document, names }: StepContext, step: RawMap, path: FieldPath): void {
+  const name = String(step.as);
+  if (names.has(name) && JSON.stringify(names.get(name)) !== JSON.stringify(step)) {
     const message = `an earlier step is already named "${name}"`;
     document.report({ path: [...path, 'as'], message, expected: 'a unique name' });
   }
-  names.add(name);
+  names.set(name, step);
 }
 
 function resolveOperation(context: StepContext, step: RawMap, path: FieldPath): OperationStep {
@@ -189,23 +194,20 @@ function resolveOperation(context: StepContext, step: RawMap, path: FieldPath): 
   const targets = [...nodes, ...context.aliases.keys()];
   if (step.at !== undefined && !targets.includes(step.at as string))
     document.report({ path: [...path, 'at'], ...describeUnknownReceiver(String(step.at), targets) });
-  if (step.as !== undefined) registerName(context, step.as as string, path);
+  if (step.as !== undefined) registerName(context, step, path);
 
   const request =
     'raw' in step
       ? { at: step.at as string, ...resolveRawRequest(system, step.raw as Body, context.earlier) }
       : resolveRequest(context, step, targets, path);
-  const knowsResults = system !== undefined && !context.allowUnknownNames;
-  const results = knowsResults ? possibleResults(system.spec, request.operation) : [];
+  const spec = context.allowUnknownNames ? undefined : system?.spec;
   return {
     client,
     ...request,
     ...(step.extra !== undefined && { extra: step.extra as RawMap }),
     ...(step.background === true && { background: true }),
     ...(step.as !== undefined && { as: step.as as string }),
-    ...(step.expect !== undefined && {
-      expect: resolveAllowedOutcomes(document, step.expect, [...path, 'expect'], results),
-    }),
+    ...resolveStepExpectation(document, step, path, request.operation, spec),
     ...(step.requirement !== undefined && { requirement: step.requirement as string }),
     where: document.where(path),
   };
@@ -318,47 +320,6 @@ function resolveArguments(
     resolved[name] = Array.isArray(value) ? value.map((one, i) => checked(one, i)) : checked(value);
   }
   return resolved;
-}
-
-/** Resolves a step's `expect`. `results` lists the valid values of `result`, and is empty if they are unknown. */
-function resolveAllowedOutcomes(
-  document: ScenarioDocument,
-  expect: unknown,
-  path: FieldPath,
-  results: readonly string[],
-): AllowedOutcome[] {
-  const several = typeof expect === 'object' && Array.isArray((expect as RawMap).anyOf);
-  const outcomes = several ? ((expect as RawMap).anyOf as unknown[]) : [expect];
-  return outcomes.map((outcome, i) => {
-    if (typeof outcome === 'string') return { outcome };
-    const place = several ? [...path, 'anyOf', i] : path;
-    const fields = Object.entries(outcome as RawMap);
-    const values = Object.fromEntries(
-      fields.map(([name, rule]) => [name, resolveValueRule(document, [...place, name], rule)]),
-    );
-    checkResult(document, values.result, [...place, 'result'], results);
-    return { values };
-  });
-}
-
-/** Rejects an expected `result` that the operation can never return. */
-function checkResult(
-  document: ScenarioDocument,
-  rule: ValueRule | undefined,
-  path: FieldPath,
-  results: readonly string[],
-): void {
-  if (rule === undefined || results.length === 0 || 'between' in rule) return;
-  for (const word of ('equals' in rule ? [rule.equals] : 'oneOf' in rule ? rule.oneOf : rule.noneOf).map(String)) {
-    if (results.includes(word)) continue;
-    const unknown = unknownNameFields('result', word, results);
-    const isOutcome = (STEP_OUTCOMES as readonly string[]).includes(word);
-    document.report({
-      path,
-      ...unknown,
-      ...(isOutcome && { expected: `${describeChoices(results, word)}; or expect: ${word}` }),
-    });
-  }
 }
 
 /** Returns the client IDs in order of first use. If the count is invalid, returns every possible ID. */

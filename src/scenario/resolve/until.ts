@@ -14,6 +14,8 @@ export interface UntilContext {
   roles: Readonly<Record<string, ScopedRole>>;
   /** The aliases defined so far, each with the nodes that it may come to stand for. */
   aliases: Map<string, readonly string[]>;
+  /** The step that has defined each alias, as JSON. An equal step may define it again. */
+  aliasSteps: Map<string, string>;
   /** The words that cannot be aliases, because they have another meaning. */
   reserved: readonly string[];
 }
@@ -49,8 +51,8 @@ export function resolveUntilStep(context: UntilContext, step: RawMap, path: Fiel
       message: `too many names: only ${among.length - 1} of the ${among.length} nodes will not hold the role`,
       expected: 'at most one name for each of the other nodes',
     });
-  if (as !== undefined) defineAlias(context, as, eligible, [...path, 'as']);
-  for (const [i, name] of (others ?? []).entries()) defineAlias(context, name, eligible, [...path, 'others', i]);
+  if (as !== undefined) defineAlias(context, step, as, eligible, [...path, 'as']);
+  for (const [i, name] of (others ?? []).entries()) defineAlias(context, step, name, eligible, [...path, 'others', i]);
   return { until: { role: until, among }, ...(as !== undefined && { as }), ...(others && { others }) };
 }
 
@@ -67,9 +69,16 @@ function checkCandidates(
   }
 }
 
-function defineAlias(context: UntilContext, name: string, nodes: readonly string[], path: FieldPath): void {
-  const { document, aliases, reserved } = context;
-  if (aliases.has(name))
+function defineAlias(
+  context: UntilContext,
+  step: RawMap,
+  name: string,
+  nodes: readonly string[],
+  path: FieldPath,
+): void {
+  const { document, aliases, aliasSteps, reserved } = context;
+  const definition = JSON.stringify([step, path.slice(2)]);
+  if (aliases.has(name) && aliasSteps.get(name) !== definition)
     document.report({ path, message: `the alias "${name}" is already defined`, expected: 'a unique name' });
   else if (reserved.includes(name))
     document.report({
@@ -78,4 +87,5 @@ function defineAlias(context: UntilContext, name: string, nodes: readonly string
       expected: 'another name, such as old-leader',
     });
   else aliases.set(name, nodes);
+  aliasSteps.set(name, definition);
 }

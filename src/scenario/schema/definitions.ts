@@ -35,15 +35,19 @@ const id: GrammarSchema = {
   examples: ['c1'],
 };
 
+export const VALUE_RULE_KEYS = ['between', 'oneOf', 'noneOf'];
+
+/** What is nested in a rule is a rule again. The validator takes no recursive schema, so `resolveValueRule` descends. */
 const valueRule: GrammarSchema = {
   title: 'value',
   description:
-    'An exact value, an inclusive range {between: [low, high]}, {oneOf: [...]}, or any value but {noneOf: [...]}.',
+    'An exact value or null, an inclusive range {between: [low, high]}, {oneOf: [...]}, any value but {noneOf: [...]}, a list of values, or a map with some of the fields.',
   anyOf: [
-    { type: ['integer', 'string', 'boolean'] },
-    recordSchema({ between: pairSchema({ type: 'integer' }) }, ['between']),
-    recordSchema({ oneOf: listSchema({ type: ['integer', 'string'] }) }, ['oneOf']),
-    recordSchema({ noneOf: listSchema({ type: ['integer', 'string'] }) }, ['noneOf']),
+    { type: ['number', 'string', 'boolean', 'null', 'array'] },
+    recordSchema({ between: pairSchema({ type: 'number' }) }, ['between']),
+    recordSchema({ oneOf: { type: 'array', minItems: 1 } }, ['oneOf']),
+    recordSchema({ noneOf: { type: 'array', minItems: 1 } }, ['noneOf']),
+    { type: 'object', not: { anyOf: VALUE_RULE_KEYS.map((key) => ({ required: [key] })) } },
   ],
   examples: ['10', '{between: [10, 19]}', '{oneOf: [10, 12]}'],
 };

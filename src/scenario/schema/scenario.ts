@@ -123,6 +123,14 @@ function topLevelSchema(
         'Identifies the load and the faults of a file that Touchstone wrote. Once you change those, its faults are required.',
       type: 'string',
     },
+    matrix: {
+      description:
+        'One run for each combination of these values. A key is a path in the scenario, such as nodes, config.holdMs or faults.0.for.',
+      type: 'object',
+      minProperties: 1,
+      additionalProperties: { type: 'array', minItems: 1 },
+      examples: ['{nodes: [3, 5]}'],
+    },
     given: {
       description:
         'The requests that run once, in order, before the workload or the steps and before any fault, each as OPERATION or {OPERATION: ARGUMENTS}.',

@@ -12,6 +12,7 @@ const values: GrammarSchema = {
     'Expected values of fields of the result, or the `code` of an error. A name such as `legs.0.balance` or `legs.length` reaches into a field.',
   type: 'object',
   minProperties: 1,
+  not: { required: ['anyOf'] },
   additionalProperties: schemaRef('valueRule'),
 };
 
@@ -46,6 +47,12 @@ const requirement: GrammarSchema = {
   description: 'The requirement that a node breaks if it fails this step, as listed by "touchstone list requirements".',
 };
 
+const retry: GrammarSchema = {
+  ...schemaRef('duration'),
+  description:
+    'Repeats the operation until its "expect" holds, for at most this long. Each attempt is a new operation.',
+};
+
 const extra: GrammarSchema = {
   type: 'object',
   description:
@@ -70,6 +77,7 @@ export function operationStep(system: System | undefined, more: Record<string, G
       },
       ...(traitsOf(system?.spec).acceptsRawRequests && { extra }),
       expect: expected,
+      retry,
       requirement,
       ...more,
     },
@@ -89,7 +97,7 @@ function rawStep(more: Record<string, GrammarSchema>): GrammarSchema {
   };
   const at = { title: 'node', type: 'string', description: AT_DESCRIPTIONS[0]! };
   return recordSchema(
-    { raw, client: clientName, at, expect: expected, requirement, ...more },
+    { raw, client: clientName, at, expect: expected, retry, requirement, ...more },
     ['raw', 'client', 'at'],
     'Sends any request, such as an invalid one. Unless it gets a definite error, the checkers treat its effect as unknown.',
   );

@@ -52,3 +52,8 @@ export function renameMapKeys(map: YamlMap, aliases: Readonly<Record<string, str
   }
   return { ...map, entries };
 }
+
+/** Replaces each list in a list by its items. The YAML reader has limited their number and depth after expanding aliases. */
+export function flattenList(node: YamlNode): YamlNode {
+  return changeItems(node, (item) => listNodeItems(flattenList(item)));
+}

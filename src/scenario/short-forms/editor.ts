@@ -7,6 +7,8 @@ const NAME = { type: 'string' };
 /** The name of a check with capitals, spaces or underscores. */
 const PROSE_NAME = { type: 'string', pattern: '[A-Z _]' };
 
+const NESTED_LIST = { type: 'array', description: 'Stands for its steps, so that a YAML anchor can name several.' };
+
 const NAMED_KIND = { $ref: '#/$defs/namedKind' };
 
 const propertiesOf = (schema: unknown): Record<string, GrammarSchema> => Object(schema).properties ?? {};
@@ -40,7 +42,7 @@ export function withShortForms(root: GrammarSchema): GrammarSchema {
     properties: { ...properties, ...Object.fromEntries(aliases) },
     allOf: (root.allOf as GrammarSchema[]).map((branch) => {
       const sections = propertiesOf(branch.then);
-      const steps = { ...sections.steps, items: widenStep(sections.steps!.items) };
+      const steps = { ...sections.steps, items: orList(widenStep(sections.steps!.items)) };
       // biome-ignore lint/suspicious/noThenProperty: "then" is a JSON Schema keyword.
       return { ...branch, then: { properties: { ...sections, steps } } };
     }),
@@ -57,6 +59,11 @@ export function withShortForms(root: GrammarSchema): GrammarSchema {
 function widen(schema: GrammarSchema, ...more: GrammarSchema[]): GrammarSchema {
   if (schema.anyOf !== undefined) return { ...schema, anyOf: [...branchesOf(schema), ...more] };
   return { description: schema.description, anyOf: [schema, ...more] };
+}
+
+/** A list stands for its steps. Deeper lists are left to the parser. */
+function orList(step: GrammarSchema): GrammarSchema {
+  return widen(step, { ...NESTED_LIST, items: widen(step, NESTED_LIST) });
 }
 
 function widenFault(union: unknown, more = {}): GrammarSchema {
@@ -89,7 +96,7 @@ function widenStep(union: unknown): GrammarSchema {
     let value = propertiesOf(branch)[tag!]!;
     if (tag === 'together') {
       const [concurrent = value.items, ...raw] = branchesOf(value.items);
-      value = listSchema({ anyOf: [...widenOperation(concurrent), ...raw.map(widenRawStep)] });
+      value = listSchema({ anyOf: [...widenOperation(concurrent), ...raw.map(widenRawStep), NESTED_LIST] });
     }
     if (tag === 'heal') value = widen(value, { enum: ['all', true, null] });
     return [tag!, ...aliases].map((key) => recordSchema({ [key]: value }, [key], branch.description as string));

@@ -12,6 +12,7 @@ import {
   changeChild,
   changeItems,
   childOf,
+  flattenList,
   listNodeItems,
   mapAt,
   renameMapKeys,
@@ -36,9 +37,10 @@ export function expandShortForms(
 ): YamlMap {
   const traits = traitsOf(system?.spec);
   let root = changeChild(renameMapKeys(tree, SCENARIO_KEY_ALIASES), 'nodes', (nodes) => expandNodes(nodes, traits));
+  root = changeChild(root, 'steps', flattenList);
   const ids = listNodeItems(childOf(childOf(root, 'nodes'), 'ids'));
   const firstNode = String(scalarValueOf(ids[0]) ?? `n${traits.firstNodeNumber}`);
-  const aliases = listNodeItems(childOf(tree, 'steps')).flatMap((step) =>
+  const aliases = listNodeItems(childOf(root, 'steps')).flatMap((step) =>
     ['as', 'others'].flatMap((key) => listNodeItems(childOf(step, key))),
   );
   const nodeNames = [...ids, ...aliases].map(scalarValueOf);

@@ -6,6 +6,7 @@ import {
   changeChild,
   changeItems,
   childOf,
+  flattenList,
   listNodeItems,
   mapAt,
   renameMapKeys,
@@ -35,7 +36,18 @@ export const OWNER_ARGUMENTS = ['from', 'account', 'node'];
 /** Each identifies a step in its long form. An operation with such a name needs `do`. */
 export const STEP_TAGS = ['do', 'together', 'until', 'wait', 'fault', 'heal', 'move', 'reshard'];
 const KILLS = listFaultKinds(({ stops }) => stops === 'kill');
-export const OPERATION_KEYS = ['client', 'at', 'node', 'as', 'extra', 'expect', 'requirement', 'background', 'after'];
+export const OPERATION_KEYS = [
+  'client',
+  'at',
+  'node',
+  'as',
+  'extra',
+  'expect',
+  'retry',
+  'requirement',
+  'background',
+  'after',
+];
 
 export function expandShortSteps(steps: YamlNode, vocabulary: StepVocabulary): YamlNode {
   const expanded = changeItems(steps, (step) => expandStep(step, vocabulary, () => 'c1'));
@@ -110,7 +122,8 @@ function expandStep(written: YamlNode, vocabulary: StepVocabulary, nextClient: (
   step = changeChild(step, 'fault', (fault) =>
     fault.kind === 'map' ? expandShortFault(fault, vocabulary.faults) : fault,
   );
-  return changeChild(step, 'together', (group) => {
+  return changeChild(step, 'together', (nested) => {
+    const group = flattenList(nested);
     // The operations of one client would run one after the other.
     const unusedClient = createNamer('c', listNodeItems(group), 'client');
     return changeItems(group, (one) => expandStep(one, vocabulary, unusedClient));

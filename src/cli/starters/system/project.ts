@@ -6,7 +6,7 @@ import { UsageError, unknownValueError } from '../../../app/usage-error.js';
 import type { System } from '../../../banks/system/system.js';
 import { traitsOf } from '../../../history/traits.js';
 import { quoteShellWord } from '../../../report/escape.js';
-import { openScenario, SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
+import { openCombinations, SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
 import { parseScenario } from '../../../scenario/parse.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { ScenarioError } from '../../../scenario/scenario-error.js';
@@ -135,7 +135,7 @@ function describeProtocolOf(system: System): ProtocolDescription {
 function openWrittenScenarios(system: System): Scenario[] {
   return listScenarioFolder(system).flatMap((file) => {
     try {
-      return [openScenario(file)].filter(({ definition }) => definition === system);
+      return openCombinations(file).filter(({ definition }) => definition === system);
     } catch (error) {
       if (error instanceof ScenarioError) return [];
       throw error;

@@ -1,4 +1,5 @@
 import { Option } from 'commander';
+import { EXIT } from '../../../app/exit-code.js';
 import { PROGRAM_OPTIONS, VERDICT_OPTIONS } from '../../../app/options/option-table.js';
 import { parseRunRequest } from '../../../app/options/run-request.js';
 import { createHtmlWriter } from '../../../app/reports/html-file.js';
@@ -16,6 +17,7 @@ import {
   textOutputOf,
   VERBOSE_OPTION,
 } from '../../../cli/output/report-files.js';
+import { requireOneScenario } from '../../../scenario/parse.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { membersOf } from '../../clusters/members/section.js';
 import { outsideOf } from '../../clusters/outside/section.js';
@@ -30,7 +32,7 @@ import {
 } from '../session/explore-report.js';
 import { type ExploreHooks, exploreScenario } from '../session/explore-scenario.js';
 import { exploreSystem } from '../session/explore-system.js';
-import { openExploredScenario } from '../session/explore-target.js';
+import { openExploredScenarios } from '../session/explore-target.js';
 import { formatExploration, formatFindingNotice, isSearchCutToScreen } from '../session/explore-text.js';
 import { DEFAULT_EXPLORE_SEEDS } from '../session/seed-selection.js';
 import { annotateExploration, renderExploreJunit } from './explore-ci.js';
@@ -41,6 +43,7 @@ export interface ExploreFlags extends Pick<ReportFlags, 'json' | 'html' | 'junit
   jobs?: string;
   generate?: boolean;
   program?: string;
+  config?: string[];
   /** True if the flag was given without a broker. */
   nats?: string | true;
 }
@@ -57,7 +60,7 @@ export const addExploreCommand: AddCommand = (program, console, finish) => {
   addOptions(command, [
     ...PROGRAM_OPTIONS,
     declareOption('nodes', 'with a system: the number of nodes (default: each seed chooses)'),
-    declareOption('config', 'with a system: fix a key of its configuration, such as items=1000 (repeatable)'),
+    declareOption('config', 'fix a key of the configuration, such as items=1000 (repeatable)'),
     'mutant',
     ...WHOLE_PROGRAM_OPTIONS,
     'withFaults',
@@ -148,7 +151,26 @@ export async function exploreFile(
   search?: ExploreHooks['search'],
 ): Promise<number> {
   const isProgram = wantsWholeProgram(flags, ['input', 'sets']);
-  const scenario = isProgram || flags.generate === true ? undefined : openExploredScenario(file);
+  const scenarios = isProgram || flags.generate === true ? undefined : openExploredScenarios(file, flags.config);
+  if (scenarios === undefined) return exploreTarget(file, undefined, flags, console, search);
+  // A report file, a shard and a job each describe one scenario.
+  if ((flags.json ?? flags.junit ?? flags.html ?? search) !== undefined) requireOneScenario(scenarios);
+  for (const scenario of scenarios) {
+    const code = await exploreTarget(file, scenario, flags, console, search);
+    if (code !== EXIT.asExpected) return code;
+  }
+  return EXIT.asExpected;
+}
+
+/** Without `scenario`, `file` names a system. */
+async function exploreTarget(
+  file: string,
+  scenario: Scenario | undefined,
+  flags: ExploreFlags,
+  console: CliConsole,
+  search: ExploreHooks['search'],
+): Promise<number> {
+  const isProgram = wantsWholeProgram(flags, ['input', 'sets']);
   if (scenario !== undefined && Object.hasOwn(SYSTEMS, file))
     console.err(`Note: ${file} names one scenario. To generate scenarios for the system ${file}, add --generate.\n`);
   const request = await parseRunRequest({ ...flags, nats: flags.nats === true ? 'embedded' : flags.nats });

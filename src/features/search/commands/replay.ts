@@ -1,5 +1,6 @@
 import { Option } from 'commander';
 import { buildHistoryReport, runSelectedChecks } from '../../../app/history-report.js';
+import { openWithSettings } from '../../../app/options/deployment-settings.js';
 import { VERDICT_OPTIONS } from '../../../app/options/option-table.js';
 import {
   formatOptions,
@@ -27,6 +28,7 @@ import { wrapText } from '../../../report/terminal/layout.js';
 import { renderTerminalReport } from '../../../report/terminal/terminal-report.js';
 import { openScenario, parseRecordedScenario } from '../../../run/open-scenario.js';
 import { withActivity } from '../../../support/activity.js';
+import { fileOfScenarioPath } from '../../../support/scenario-path.js';
 import { listPlaceholders } from '../../../support/secret-placeholders.js';
 import { type InspectionFlags, inspectRun } from '../replay/inspect-run.js';
 import { type ReplayResult, replayRecordedRun } from '../replay/replay.js';
@@ -56,7 +58,10 @@ export const addReplayCommand: AddCommand = (program, console, finish) => {
       "the file that defines the history's system; a file that a history names is never loaded",
       '--system <file>',
     ),
-    declareOption('config', "confirm a recorded setting that becomes a part of the members' commands (repeatable)"),
+    declareOption(
+      'config',
+      "set a key of a scenario's configuration, or confirm a recorded one that becomes a part of the members' commands (repeatable)",
+    ),
     declareOption('client', 'the command that starts your client'),
     declareOption('sim', 'rerun in the simulator (the default, except for a history from a broker)'),
     declareOption('nats', 'rerun on this broker: embedded, server or a URL'),
@@ -101,15 +106,14 @@ repeated exactly, so a violation that does not occur again gives exit code 3 (un
 const NOTHING_REPLAYED = 'nothing was replayed; the report below checks the recorded history\n\n';
 
 function isScenario(file: string): boolean {
-  return /\.ya?ml$/i.test(file);
+  return /\.ya?ml$/i.test(fileOfScenarioPath(file));
 }
 
 function ensureFlagsApply(file: string, options: ReplayFlags): void {
-  const [flags, expected, actual] = isScenario(file)
-    ? [['system', 'config'], 'history', 'scenario']
-    : [['seed'], 'scenario', 'history'];
-  const flag = flags.find((name) => options[name] !== undefined);
-  if (flag !== undefined) throw new UsageError(`--${flag} applies only to a ${expected}, but ${file} is a ${actual}.`);
+  if (isScenario(file) && options.system !== undefined)
+    throw new UsageError(`--system applies only to a history, but ${file} is a scenario.`);
+  if (!isScenario(file) && options.seed !== undefined)
+    throw new UsageError(`--seed applies only to a scenario, but ${file} is a history.`);
 }
 
 function rerunScenario(file: string, options: ReplayFlags, console: CliConsole): Promise<number> {
@@ -178,7 +182,9 @@ async function inspectFile(file: string, options: ReplayFlags, console: CliConso
   if (missing !== undefined) throw new UsageError(missing);
   const scenario = recorded
     ? parseRecordedScenario(recorded.history, file, system)
-    : createScenarioOverride(request)(openScenario(file));
+    : createScenarioOverride(request)(
+        openWithSettings(request.config, (config) => openScenario(file, undefined, config)),
+      );
   const { stdout, stderr, notes, code } = inspectRun(scenario, recorded, options, contextOf(console));
   // Members are untrusted, and the command repeats what they say.
   const escapeLines = (text: string) => text.replaceAll('\r\n', '\n').replace(/[^\t\n]+/g, escapeTerminal);

@@ -344,10 +344,10 @@ export function rerunSeedCommand(report: ExploreReport, seed: number): string {
   const file = generatesScenarios(scenario) ? scenarioFiles.get(seed) : scenario.file;
   // The generated scenario could not be saved.
   if (file === undefined) return rerunRangeCommand(report, { first: seed, count: 1 });
-  // A generated scenario names its mutant itself.
-  const mutant = generatesScenarios(scenario) ? [] : formatOptions(flags, ['mutant']);
+  // A generated scenario names its settings and its mutant itself.
+  const changes = generatesScenarios(scenario) ? [] : formatOptions(flags, ['config', 'mutant']);
   const args = [...hostChoiceFlags(hostChoice, scenario.host), '--seed', String(seed), ...formatOptions(flags)];
-  return formatCommandLine(program, ['run', asPathArgument(file), ...mutant, ...args]);
+  return formatCommandLine(program, ['run', asPathArgument(file), ...changes, ...args]);
 }
 
 export function rerunRangeCommand(report: ExploreReport, { first, count }: SeedRange): string {
@@ -362,7 +362,7 @@ export function rerunRangeCommand(report: ExploreReport, { first, count }: SeedR
         ...formatOptions(flags, ['generate', ...SETUP_OPTIONS, ...WHOLE_PROGRAM_OPTIONS]),
         ...(flags.failFast === false ? ['--no-fail-fast'] : []),
       ]
-    : formatOptions(flags, ['mutant', 'failFast']);
+    : formatOptions(flags, ['config', 'mutant', 'failFast']);
   const args = [...host, ...seeds, ...search, ...formatOptions(flags, ['known']), ...formatOptions(flags)];
   return formatCommandLine(program, ['explore', asPathArgument(scenario.file), ...args]);
 }

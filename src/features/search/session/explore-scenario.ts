@@ -55,7 +55,7 @@ export async function exploreScenario(
   context: AppContext,
   hooks: ExploreHooks = {},
 ): Promise<ExploredScenario> {
-  const misplaced = SETUP_OPTIONS.find((name) => name !== 'mutant' && request[name] !== undefined);
+  const misplaced = SETUP_OPTIONS.find((name) => name !== 'mutant' && name !== 'config' && request[name] !== undefined);
   if (misplaced !== undefined)
     throw new UsageError(
       (nameOf) =>

@@ -89,7 +89,7 @@ function readOperations(
   const witnessTransactions = new Set([...witness].map((row) => log.tx[row]!).filter((tx) => tx >= 0));
   return operations.flatMap((planned, position): TimedOperation[] => {
     // A client performs its operations in the order in which they are listed.
-    const i = byClient.get(planned.client)?.shift();
+    const i = byClient.get(planned.client)?.shift()?.attempts[0];
     // A candidate needs one operation, even if the violation precedes all of them.
     if (i === undefined || invoke[i]! > last) return position === 0 ? [{ planned, isWitness: false }] : [];
     const isWitness = witness.has(invoke[i]!) || witness.has(end[i]!) || witnessTransactions.has(log.tx[invoke[i]!]!);

@@ -14,7 +14,7 @@ import { scenarioOfSeed } from '../explore/scenario-source.js';
 import { listViolatedRules } from '../explore/tally.js';
 import type { ExploreReport } from '../session/explore-report.js';
 import { exploreSystem } from '../session/explore-system.js';
-import { openExploredScenario } from '../session/explore-target.js';
+import { openExploredScenarios } from '../session/explore-target.js';
 import { chooseRuleToShrink } from '../session/shrink-failures.js';
 
 /** A search that has run, with its exit code and the failing runs that it saved. */
@@ -75,7 +75,7 @@ export async function searchAfterScenarios(
 
 /** `--min-ok` is left out, because generated faults may starve a correct node. */
 function searchFlagsOf(nameOrPath: string, { flags }: RunRequest): OptionFlags {
-  const isAmbiguous = openExploredScenario(nameOrPath) !== undefined;
+  const isAmbiguous = openExploredScenarios(nameOrPath) !== undefined;
   const needsFlag = !isSimulatedByDefault(resolveSystemArgument(nameOrPath));
   return {
     ...pickFlags(flags, [...PROGRAM_OPTIONS, 'blackBox', 'config', 'mutant']),
