@@ -6,6 +6,7 @@ import type {
   ProgramLaunch,
 } from '../../src/features/simulators/lockstep/hosted/link-api.js';
 import type { BrokerFacts } from '../../src/features/simulators/simulated-broker.js';
+import type { Envelope } from '../../src/hosts/node-api/envelope.js';
 import { formatCallSite } from '../../src/support/call-site.js';
 import { realm } from './real.js';
 
@@ -38,7 +39,7 @@ export interface Incarnation {
   /** Callbacks of completed I/O, in order. The event loop runs them. */
   readonly completions: (() => void)[];
   /** Deliveries that the program has not received yet. */
-  readonly deliveries: { number: string | number; data: Buffer }[];
+  readonly deliveries: { number: string | number; data: Buffer; envelope: Envelope | undefined }[];
   lastSyncId: number;
   /** The callbacks of unanswered syncs, by ID. */
   readonly syncs: Map<number, (ok: boolean) => void>;
@@ -125,7 +126,7 @@ export function awaitInput(how: 'idle' | 'block', untilNs?: number): void {
   applyInput(incarnation.channel.read());
 }
 
-export function applyInput({ words, payload }: InputFrame): void {
+export function applyInput({ words, payload, envelope }: InputFrame): void {
   if (words[0] === 'end') {
     incarnation.ended = true;
     return;
@@ -137,7 +138,7 @@ export function applyInput({ words, payload }: InputFrame): void {
   incarnation.wallNs = String(words[2]);
   incarnation.isDiskFull = words.includes('full');
   if (words[0] === 'deliver') {
-    incarnation.deliveries.push({ number: words[3], data: payload });
+    incarnation.deliveries.push({ number: words[3], data: payload, envelope });
   } else if (words[0] === 'packets') {
     incarnation.receivePackets?.(payload);
   } else if (words[0] === 'synced') {

@@ -3,8 +3,9 @@
  * that needs no socket, such as headers, codecs and error classes, comes from the user's installed package. See
  * simulated-broker.ts for what it covers.
  */
+import { payloadBytes } from '../../src/hosts/node-api/envelope.js';
 import { completeLater } from './event-loop.js';
-import { incarnation, perIncarnation, refuse, sendFrame } from './incarnation.js';
+import { type Incarnation, incarnation, perIncarnation, refuse, sendFrame } from './incarnation.js';
 import { createNatsMessage, type Delivery, respondTo } from './nats-message.js';
 import {
   brokerAddress,
@@ -20,11 +21,24 @@ import { defineStandIn, requireSupported } from './stand-in.js';
 
 export const NATS_PACKAGE = /^(nats|@nats-io\/(transport-node|nats-core(\/internal)?))$/;
 
+export const EXCEEDS_MAX_PAYLOAD = "publishes more than the broker's max_payload";
+
 const FLUSH_THRESHOLD_BYTES = 32 * 1024;
 const RESOLVED = Promise.resolve();
 
 /** The subscriptions of all connections. */
-const inbox = perIncarnation(() => ({ subscribers: new Set<SimulatedSubscription>(), hasDelivered: false }));
+const inbox = perIncarnation(() => ({
+  subscribers: new Set<SimulatedSubscription>(),
+  /** The listeners of `serve`, which needs no NATS message. */
+  listeners: [] as DeliveryListener[],
+  hasDelivered: false,
+}));
+
+type DeliveryListener = (delivery: Incarnation['deliveries'][number]) => void;
+
+export function listenToDeliveries(listener: DeliveryListener): void {
+  inbox().listeners.push(listener);
+}
 
 /** The two versions report the same failures with different errors. */
 function errorsOf(client: Untyped) {
@@ -43,7 +57,7 @@ function errorsOf(client: Untyped) {
 
 type NatsErrors = ReturnType<typeof errorsOf>;
 
-const roundTrip = () => new Promise<void>((resolve) => completeLater(resolve));
+export const roundTrip = () => new Promise<void>((resolve) => completeLater(resolve));
 
 /** Returns the words that begin a frame for this subject. */
 function routeOf(subject: string): string {
@@ -63,17 +77,17 @@ function formatClaim(headers: Untyped, name: string): string {
 }
 
 /** Returns the frame's words for the order headers. Refuses headers that the broker may reject or act on. */
-function formatOrder(client: Untyped, headers: Untyped, payloadBytes: number): string {
+function formatOrder(client: Untyped, headers: Untyped, size: number): string {
   if (headers && !(headers instanceof client.MsgHdrsImpl)) refuse('publishes headers that headers() has not created');
   const seq = headers ? formatClaim(headers, 'Ts-Seq') : '-';
   const seen = headers ? formatClaim(headers, 'Ts-Seen') : '-';
-  let spareBytes = incarnation.broker!.info.max_payload - payloadBytes;
+  let spareBytes = incarnation.broker!.info.max_payload - size;
   // This is slow, and the order headers alone are short.
   if (headers && (headers.size() > Number(seq !== '-') + Number(seen !== '-') || spareBytes < FLUSH_THRESHOLD_BYTES)) {
     for (const name of headers.keys()) if (/^nats-/i.test(name)) refuse(`publishes the header ${name}`);
     spareBytes -= headers.encode().length;
   }
-  if (spareBytes < 0) refuse("publishes more than the broker's max_payload");
+  if (spareBytes < 0) refuse(EXCEEDS_MAX_PAYLOAD);
   return `${seq} ${seen}`;
 }
 
@@ -232,10 +246,13 @@ async function* iterateStatus({ NatsError }: Untyped, closed: Promise<void>) {
  */
 export function deliverToSubscriptions(): boolean {
   const state = inbox();
-  if (state.subscribers.size === 0 && !state.hasDelivered) return false;
-  const { number, data } = incarnation.deliveries.shift()!;
-  const delivery = { number, data, reply: state.hasDelivered ? '' : incarnation.broker!.firstReply };
+  if (state.subscribers.size + state.listeners.length === 0 && !state.hasDelivered) return false;
+  const next = incarnation.deliveries.shift()!;
+  const reply = state.hasDelivered ? '' : incarnation.broker!.firstReply;
   state.hasDelivered = true;
+  for (const listener of state.listeners) listener(next);
+  if (state.subscribers.size === 0) return true;
+  const delivery = { number: next.number, data: payloadBytes(next.envelope ?? next.data) as Buffer, reply };
   for (const subscription of [...state.subscribers])
     if (state.subscribers.has(subscription)) subscription.receive(delivery);
   return true;

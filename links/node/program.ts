@@ -9,6 +9,7 @@ import { deliverToSubscriptions } from './nats-client.js';
 import { exitProgram, installProcess, reportUncaught } from './process.js';
 import { installRandomness } from './randomness.js';
 import { installRefusals } from './refusals.js';
+import { installServedConnection } from './served-connection.js';
 import { deliverToStdin, isAwaitingStdin } from './stdio.js';
 import { installTimers } from './timers.js';
 import { installSourceMaps } from './typescript.js';
@@ -27,6 +28,7 @@ export function installEnvironment(onUncaught: () => void): void {
   installAsyncFiles();
   installRefusals();
   installModules();
+  installServedConnection();
   installSourceMaps();
   installProcess(onUncaught);
 }

@@ -174,13 +174,14 @@ function formatSchemaError({ instancePath, message, params }: ErrorObject): stri
  */
 function findUnsafeNumber(value: unknown): string[] | undefined {
   if (typeof value === 'number') return Number.isSafeInteger(value) ? undefined : [];
-  if (typeof value !== 'object') return undefined;
+  if (typeof value !== 'object' || value === null) return undefined;
   if (Array.isArray(value)) {
-    // `for in` would create a string for each index.
+    // `Object.keys` would create a string for each index.
     const index = value.findIndex(findUnsafeNumber);
     return index < 0 ? undefined : [String(index), ...findUnsafeNumber(value[index])!];
   }
-  for (const key in value) {
+  // V8 would discard an optimized `for in` for each body whose hidden class is outdated.
+  for (const key of Object.keys(value)) {
     const path = findUnsafeNumber((value as Record<string, unknown>)[key]);
     if (path !== undefined) return [key, ...path];
   }

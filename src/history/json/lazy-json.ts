@@ -11,24 +11,22 @@ export interface LazyJson {
    * objects of those. Otherwise it is -1, and the text is authoritative.
    */
   readonly estimatedSize: number;
-  /** Whether the object has no nested arrays or objects. */
-  readonly isFlat: boolean;
 }
 
 type Fields = Record<string, unknown>;
 
-/** Takes ownership of `fields`. Nested values are copied, so the caller may still modify those. */
+/** Copies `fields`, so the caller may still modify them. */
 export function createLazyJson(fields: Fields): LazyJson {
-  let isFlat = true;
-  for (const key in fields) if (typeof fields[key] === 'object') isFlat = false;
-  const estimatedSize = estimateObjectSize(fields, 1);
-  if (estimatedSize < 0) return serializeToLazyJson(fields);
-  return { text: undefined, fields: isFlat ? fields : deepCopy(fields), estimatedSize, isFlat };
+  copiedSize = 0;
+  const copy = copyObject(fields, 1);
+  return copy === undefined
+    ? serializeToLazyJson(fields)
+    : { text: undefined, fields: copy, estimatedSize: copiedSize };
 }
 
 /** Serializes `fields` at once. That is cheaper than `createLazyJson` if only the text will be needed. */
 export function serializeToLazyJson(fields: Fields): LazyJson {
-  return { text: JSON.stringify(fields), fields: undefined, estimatedSize: -1, isFlat: false };
+  return { text: JSON.stringify(fields), fields: undefined, estimatedSize: -1 };
 }
 
 export function lazyJsonText(json: LazyJson): string {
@@ -42,54 +40,53 @@ export function lazyJsonFields(json: LazyJson): Fields {
   return json.fields;
 }
 
-/**
- * Returns fields whose nested values the caller may modify. The top-level object may be shared and must not be
- * modified.
- */
-export function copyLazyJsonFields(json: LazyJson): Readonly<Fields> {
-  return json.isFlat ? lazyJsonFields(json) : deepCopy(lazyJsonFields(json));
-}
-
-function deepCopy(fields: Fields): Fields {
-  const copy = { ...fields };
-  for (const key in copy) if (typeof copy[key] === 'object') copy[key] = copyValue(copy[key]);
-  return copy;
-}
-
-function copyValue(value: unknown): unknown {
-  if (typeof value !== 'object' || value === null) return value;
-  return Array.isArray(value) ? value.map(copyValue) : deepCopy(value as Fields);
+/** Returns fields that the caller may modify. */
+export function copyLazyJsonFields({ text, fields, estimatedSize }: LazyJson): Fields {
+  return estimatedSize < 0 ? JSON.parse(text!) : copyObject(fields!, 1)!;
 }
 
 /** Objects nested deeper than this are serialized immediately. */
 const MAX_DEPTH = 32;
 
-/** See `LazyJson.estimatedSize`. A non-negative result means that the object survives a JSON round trip unchanged. */
-function estimateObjectSize(fields: Fields, depth: number): number {
-  let estimatedSize = 2;
-  for (const key in fields) {
-    const size = estimateSize(fields[key], depth);
-    if (size < 0 || key === '__proto__') return -1;
-    estimatedSize += key.length + 4 + size;
+/** The copying functions add to this. See `LazyJson.estimatedSize`. */
+let copiedSize = 0;
+
+/**
+ * Returns what a round trip through JSON would, or undefined if that would change a value. A spread or `for in` would be shorter,
+ * but V8 gives copies by spread outdated hidden classes, on which it discards an optimized `for in` again and again.
+ */
+function copyObject(fields: Fields, depth: number): Fields | undefined {
+  const copy: Fields = {};
+  copiedSize += 2;
+  for (const key of Object.keys(fields)) {
+    const value = fields[key];
+    if (value === undefined) continue;
+    const copied = copyValue(value, depth);
+    if (copied === undefined || key === '__proto__') return undefined;
+    copy[key] = copied;
+    copiedSize += key.length + 4;
   }
-  return estimatedSize;
+  return copy;
 }
 
-function estimateSize(value: unknown, depth: number): number {
-  if (typeof value === 'string') return value.length + 2;
-  if (typeof value === 'number') return Number.isSafeInteger(value) && !Object.is(value, -0) ? 4 : -1;
-  if (typeof value === 'boolean' || value === null) return 4;
-  if (typeof value !== 'object' || depth === MAX_DEPTH) return -1;
-  if (Array.isArray(value)) return estimateArraySize(value, depth + 1);
-  return Object.getPrototypeOf(value) === Object.prototype ? estimateObjectSize(value as Fields, depth + 1) : -1;
+function copyValue(value: unknown, depth: number): unknown {
+  if (typeof value !== 'object' || value === null) {
+    copiedSize += typeof value === 'string' ? value.length + 2 : 4;
+    if (typeof value === 'number') return Number.isSafeInteger(value) && !Object.is(value, -0) ? value : undefined;
+    return typeof value === 'string' || typeof value === 'boolean' || value === null ? value : undefined;
+  }
+  if (depth === MAX_DEPTH || 'toJSON' in value) return undefined;
+  if (Array.isArray(value)) return copyArray(value, depth + 1);
+  return Object.getPrototypeOf(value) === Object.prototype ? copyObject(value as Fields, depth + 1) : undefined;
 }
 
-function estimateArraySize(list: readonly unknown[], depth: number): number {
-  let estimatedSize = 2;
+function copyArray(list: readonly unknown[], depth: number): unknown[] | undefined {
+  const copy: unknown[] = [];
+  copiedSize += 2 + list.length;
   for (let at = 0; at < list.length; at++) {
-    const size = estimateSize(list[at], depth);
-    if (size < 0) return -1;
-    estimatedSize += size + 1;
+    const copied = copyValue(list[at], depth);
+    if (copied === undefined) return undefined;
+    copy.push(copied);
   }
-  return estimatedSize;
+  return copy;
 }

@@ -9,7 +9,7 @@ export interface Envelope {
   readonly body: LazyJson;
 }
 
-/** Decodes a message. The caller may retain it and modify the nested values of its body. */
+/** Decodes a message. The caller may retain it and modify it. */
 export function decodeMessage(payload: Uint8Array | Envelope): Message {
   if (payload instanceof Uint8Array) return JSON.parse(decodeUtf8(payload));
   return { src: payload.src, dest: payload.dest, body: copyLazyJsonFields(payload.body) as Body };
@@ -28,8 +28,11 @@ export function decodeEvent(payload: Uint8Array | LazyJson): EventFields {
 
 /** Returns the payload's wire format. */
 export function payloadBytes(payload: Uint8Array | Envelope | LazyJson): Uint8Array {
-  if (payload instanceof Uint8Array) return payload;
-  return Buffer.from('src' in payload ? serializeEnvelope(payload) : lazyJsonText(payload));
+  return payload instanceof Uint8Array ? payload : Buffer.from(payloadText(payload));
+}
+
+export function payloadText(payload: Envelope | LazyJson): string {
+  return 'src' in payload ? serializeEnvelope(payload) : lazyJsonText(payload);
 }
 
 /** Estimates the length of `payloadBytes(payload)`. */

@@ -101,7 +101,7 @@ const MAX_BATCH_BYTES = 128 * 1024;
 const HEADER_BYTES = 64;
 
 /** A batch stays within the broker's `maxPayload`, unless a single item exceeds it. */
-export function createBatcher<Item>(maxPayload: number, send: (items: Item[]) => void): Batcher<Item> {
+export function createBatcher<Item>(maxPayload: number, send: (items: Item[], size: number) => void): Batcher<Item> {
   const maxBytes = Math.min(MAX_BATCH_BYTES, maxPayload - HEADER_BYTES);
   let items: Item[] = [];
   let bytes = 0;
@@ -109,9 +109,10 @@ export function createBatcher<Item>(maxPayload: number, send: (items: Item[]) =>
   function flush(): void {
     if (items.length === 0) return;
     const batch = items;
+    const size = bytes;
     items = [];
     bytes = 0;
-    send(batch);
+    send(batch, size);
   }
 
   return {

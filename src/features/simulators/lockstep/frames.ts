@@ -3,7 +3,7 @@
 import type { DiskFaults } from '../../../hosts/node-api/machine-faults.js';
 import type { SimulatedClock } from '../../../hosts/sim/clock.js';
 import type { OrderClaims } from '../../../run/relay/publication.js';
-import type { InputWords } from './hosted/link-api.js';
+import type { BatchLine, InputWords } from './hosted/link-api.js';
 
 export const LOCKSTEP_VERSION = '1';
 
@@ -13,6 +13,8 @@ export interface Frame {
   payload: Buffer;
   /** The TIME of a hosted link's `idle` or `block`, which replaces the argument. Formatting and parsing it would be slow. */
   time?: number | undefined;
+  /** A hosted link's batch, which replaces the payload. */
+  lines?: readonly BatchLine[];
 }
 
 /** A link has violated the protocol. The message completes a sentence whose subject is the link. */

@@ -1,3 +1,4 @@
+import type { Envelope } from '../../../hosts/node-api/envelope.js';
 import type { LinkStalls } from '../../../hosts/node-api/stalls.js';
 import type { IncarnationContext } from '../../../hosts/sim/incarnation.js';
 import type { StreamNetwork } from '../network/stream-network.js';
@@ -38,7 +39,7 @@ export interface LinkKind {
 
 /** How messages reach a program, and what its stdout means. */
 export interface LinkTransport {
-  deliver(delivery: number, bytes: Uint8Array): void;
+  deliver(delivery: number, payload: Uint8Array | Envelope): void;
   readStdout(frame: Frame): void;
   /** Receives what the process has written to its real stdout and stderr, past its link. */
   reviewDirectOutput?(text: string): void;
@@ -53,7 +54,7 @@ export interface LinkedNode {
   /** See LinkProcess. */
   readCpuMs(): number | undefined;
   /** Runs the step that handles the current delivery. */
-  step(words: InputWords, payload?: Uint8Array): void;
+  step(words: InputWords, payload?: Uint8Array | Envelope): void;
   /** Runs a step that neither a delivery nor a timer has caused. */
   interrupt(words: InputWords, payload?: Uint8Array): void;
 }

@@ -3,6 +3,7 @@ import type { IncarnationContext } from '../../../hosts/sim/incarnation.js';
 import { createStampedLog, type StampedLog } from '../../../hosts/sim/stamped-log.js';
 import type { OutputLine } from '../../../hosts/stdio/output-line.js';
 import { type Frame, parseOrderClaims } from './frames.js';
+import type { BatchLine } from './hosted/link-api.js';
 import type { LinkProcess } from './link-process.js';
 
 /** What an incarnation emits: messages, local events and its log. */
@@ -51,6 +52,12 @@ export function createLinkOutput(context: IncarnationContext, source: OutputSour
       publish({ to: dest === EVENT_DEST ? undefined : dest, payload, order }),
     );
 
+  function publishLine({ dest, seq, seen, payload }: BatchLine): void {
+    const order = { seq, seen, handling: seen === undefined ? source.handling() : undefined };
+    if ('src' in payload) context.publish(dest, payload, order);
+    else context.report(payload, order);
+  }
+
   function print(text: string, hasPrompts?: boolean): void {
     log.append(text, context.now(), hasPrompts);
     context.printed(text);
@@ -71,7 +78,8 @@ export function createLinkOutput(context: IncarnationContext, source: OutputSour
       const { words, payload } = frame;
       const word = words[0];
       hasPublished ||= word === 'send' || word === 'event' || word === 'stdout';
-      if (word === 'send' && words[1] === BATCH_DEST) publishBatch(payload);
+      if (frame.lines !== undefined) frame.lines.forEach(publishLine);
+      else if (word === 'send' && words[1] === BATCH_DEST) publishBatch(payload);
       else if (word === 'send') publish({ to: words[1]!, payload, order: parseOrderClaims(words[2]!, words[3]!) });
       else if (word === 'event') publish({ to: undefined, payload, order: parseOrderClaims(words[1]!, words[2]!) });
       else if (word === 'stdout') source.onStdout(frame);

@@ -1,6 +1,7 @@
 import { closeSync, fstatSync, ftruncateSync, mkdirSync, readSync, writeSync } from 'node:fs';
 import { constants as osConstants, tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
+import { type Envelope, payloadBytes } from '../../../hosts/node-api/envelope.js';
 import { MAX_LOG_BYTES } from '../../../hosts/process/bounded-log.js';
 import { createFifos } from '../../../hosts/process/pipes.js';
 import { stepLimitSeconds } from '../../../hosts/sim/step-limit.js';
@@ -29,7 +30,7 @@ export interface LinkProcess {
   /** Waits until the link can begin an incarnation. Throws LinkError. */
   awaitReady(): StepResult;
   /** Sends a frame and reads the whole step that it causes. Throws LinkError. */
-  step(words: InputWords, payload?: Uint8Array, answer?: Answerer): StepResult;
+  step(words: InputWords, payload?: Uint8Array | Envelope, answer?: Answerer): StepResult;
   /** Tells the link to forget its incarnation, if it has one. Does not wait. */
   endIncarnation(): void;
   /** Returns and forgets what the process has written to its real stdout and stderr. */
@@ -193,7 +194,7 @@ export function startLinkProcess(command: LinkCommand, monitor: ProcessMonitor):
     },
     step(words, payload, answer) {
       state = 'serving';
-      const result = exchange(encodeFrame(words.join(' '), payload), answer);
+      const result = exchange(encodeFrame(words.join(' '), payload && payloadBytes(payload)), answer);
       if (result.last?.words[0] === 'exit') state = 'resetting';
       return result;
     },

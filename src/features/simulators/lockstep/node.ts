@@ -1,5 +1,5 @@
 import { HANDLING_TIMER } from '../../../history/event.js';
-import { type Envelope, payloadBytes } from '../../../hosts/node-api/envelope.js';
+import type { Envelope } from '../../../hosts/node-api/envelope.js';
 import { integerIn, keyedRandom } from '../../../hosts/node-api/random.js';
 import { selectIncarnationStalls } from '../../../hosts/node-api/stalls.js';
 import type { IncarnationContext, SimulatedCode } from '../../../hosts/sim/incarnation.js';
@@ -95,7 +95,7 @@ export function startLockstepNode(command: LinkCommand, context: LinkContext, bo
     }
     alarm.resetBackoff();
     handling = delivery;
-    kind.transport.deliver(delivery, payloadBytes(payload));
+    kind.transport.deliver(delivery, payload);
   }
 
   function wake(): void {
@@ -120,7 +120,7 @@ export function startLockstepNode(command: LinkCommand, context: LinkContext, bo
     };
   }
 
-  function step(words: InputWords, payload?: Uint8Array): void {
+  function step(words: InputWords, payload?: Uint8Array | Envelope): void {
     // The program has exited in a step whose effects are still held.
     if (state === 'stepping' && !isRunning) return;
     context.onStep?.(node, state === 'booting' && command.native !== undefined);

@@ -1,3 +1,4 @@
+import { payloadBytes } from '../../../hosts/node-api/envelope.js';
 import { formatInputLine } from '../../../hosts/stdio/input-line.js';
 import { createStdoutReader } from '../../../hosts/stdio/stdout-reader.js';
 import { hintAtNats, hintAtStdio } from '../../../hosts/stdio/transport-hints.js';
@@ -11,8 +12,11 @@ const NATIVE_OUTPUT = 'Native libraries do that. Use the ordinary output functio
 export function createStdioTransport({ command, context, output, step }: LinkedNode): LinkTransport {
   const stdout = createStdoutReader(context.node, output.publish);
   return {
-    deliver: (delivery, bytes) =>
-      step(stepWords('deliver', context.clock, context.now(), delivery), formatInputLine(delivery, bytes)),
+    deliver: (delivery, payload) =>
+      step(
+        stepWords('deliver', context.clock, context.now(), delivery),
+        formatInputLine(delivery, payloadBytes(payload)),
+      ),
     readStdout: ({ payload }) => stdout.read(payload),
     reviewDirectOutput(text) {
       if (output.hasPublished() || !/^\s*\{.*"in_reply_to"/m.test(text)) return;
@@ -28,7 +32,7 @@ export function createStdioTransport({ command, context, output, step }: LinkedN
 /** The link gets each message as it is, in a frame. */
 export function createFrameTransport({ context, output, step }: LinkedNode): LinkTransport {
   return {
-    deliver: (delivery, bytes) => step(stepWords('deliver', context.clock, context.now(), delivery), bytes),
+    deliver: (delivery, payload) => step(stepWords('deliver', context.clock, context.now(), delivery), payload),
     readStdout() {
       throw new LinkError('sent "stdout", although the transport is not stdio');
     },

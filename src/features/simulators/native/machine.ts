@@ -1,4 +1,5 @@
 import { constants } from 'node:os';
+import { payloadBytes } from '../../../hosts/node-api/envelope.js';
 import { hintAtStdio, LOGIN_HINT } from '../../../hosts/stdio/transport-hints.js';
 import { addIfAbsent } from '../../../support/collections.js';
 import { findSharedCore } from '../../../support/shared-core.js';
@@ -64,7 +65,7 @@ export function createServerKind(node: LinkedNode, server: NativeServer): LinkKi
 /** The program's own NATS client connects to a simulated broker. */
 function createBrokerTransport({ output }: LinkedNode, broker: NodeBroker): LinkTransport {
   return {
-    deliver: (delivery, bytes) => broker.deliver(delivery, bytes),
+    deliver: (delivery, payload) => broker.deliver(delivery, payloadBytes(payload)),
     readStdout: (frame) => output.print(output.decode(frame)),
     explainMissingReply(hasFailed) {
       if (broker.hasSubscribed()) return undefined;

@@ -1,13 +1,17 @@
+import { type LazyJson, serializeToLazyJson } from '../../../history/json/lazy-json.js';
 import { parseBrokerAddress } from '../../../nats/address.js';
 import { connectNats } from '../../../nats/client.js';
+import { type Envelope, payloadText } from '../../node-api/envelope.js';
 import type { Message } from '../../node-api/message.js';
 import { BATCH_DEST, createBatcher, EVENT_DEST, formatBatchLine } from '../batch.js';
 import { readDeliveryHeader } from '../order-headers.js';
 
 /** A node's own end of the node protocol. */
 export interface ServedConnection {
-  /** Sends the JSON of a message, or of a local event if `dest` is EVENT_DEST, with its order evidence. */
-  publish(dest: string, seq: number, seen: number | undefined, json: string): void;
+  /** Captures a body or an event before the program can modify it. */
+  capture(fields: Record<string, unknown>): LazyJson;
+  /** Sends a message, or a local event if `dest` is EVENT_DEST, with its order evidence. */
+  publish(dest: string, seq: number, seen: number | undefined, payload: Envelope | LazyJson): void;
   /** Starts to pass on the deliveries, in order. */
   listen(consume: (delivery: number, message: Message) => void): void;
   /** Resolves when everything that was published has left the process. */
@@ -20,6 +24,12 @@ export interface ServedProcess {
   guard(action: () => void): void;
   end(code: number, why?: string): void;
 }
+
+/**
+ * The portable simulator puts a function like `connectToBroker` on `process`, under this key. A node and the simulator may be of
+ * different releases, so the key must change with ServedConnection.
+ */
+export const CONNECT_TO_SIMULATOR = Symbol.for('touchstone.connect.1');
 
 /** Connects to the broker that the environment names. Publications leave in batches. */
 export async function connectToBroker({ guard, end }: ServedProcess): Promise<ServedConnection> {
@@ -40,8 +50,9 @@ export async function connectToBroker({ guard, end }: ServedProcess): Promise<Se
   client.onEnd((why) => end(1, `${node} lost its connection to the broker: ${why}`));
   client.onServerError((error) => process.stderr.write(`${node}: broker error: ${error}\n`));
   return {
-    publish(dest, seq, seen, json) {
-      const line = formatBatchLine(dest, seq, seen, json);
+    capture: serializeToLazyJson,
+    publish(dest, seq, seen, payload) {
+      const line = formatBatchLine(dest, seq, seen, payloadText(payload));
       // A UTF-16 code unit takes at most three bytes in UTF-8.
       batcher.add(line, 3 * line.length);
     },
@@ -87,8 +98,10 @@ function parseMessage(line: string): Message | undefined {
 export function connectToStdio({ guard, end }: ServedProcess, sendsEvidence: boolean): ServedConnection {
   const { stdin, stdout } = process;
   return {
-    publish(dest, _seq, seen, json) {
+    capture: serializeToLazyJson,
+    publish(dest, _seq, seen, payload) {
       if (dest === EVENT_DEST && !sendsEvidence) return;
+      const json = payloadText(payload);
       stdout.write(sendsEvidence && seen !== undefined ? `${json.slice(0, -1)},"seen":${seen}}\n` : `${json}\n`);
     },
     listen(consume) {

@@ -1,7 +1,5 @@
 import { Console } from 'node:console';
-import { lazyJsonText, serializeToLazyJson } from '../../../history/json/lazy-json.js';
 import { formatUserException, summarizeException } from '../../../support/call-site.js';
-import { serializeEnvelope } from '../../node-api/envelope.js';
 import { createMemoryDisk } from '../../node-api/memory-disk.js';
 import type { Message } from '../../node-api/message.js';
 import type { NodeProgram } from '../../node-api/program.js';
@@ -9,7 +7,13 @@ import type { ConfigOf, NodeProtocol, UntypedProtocol } from '../../node-api/pro
 import { createNodeRuntime, type NodeRuntime } from '../../node-runtime.js';
 import { EVENT_DEST } from '../batch.js';
 import { createFileDisk } from '../file-disk.js';
-import { connectToBroker, connectToStdio, type ServedConnection, type ServedProcess } from './connection.js';
+import {
+  CONNECT_TO_SIMULATOR,
+  connectToBroker,
+  connectToStdio,
+  type ServedConnection,
+  type ServedProcess,
+} from './connection.js';
 
 /** How long an ending process waits for its last publications to leave. */
 const CLOSE_TIMEOUT_MS = 1000;
@@ -84,7 +88,8 @@ export function serve(program: NodeProgram<never>): void {
   const { TOUCHSTONE_NODE: node, TOUCHSTONE_TRANSPORT: transport } = process.env;
   const isUnderTouchstone = node !== undefined;
   if (isUnderTouchstone && transport !== 'stdio') {
-    connectToBroker({ guard, end }).then(start, (error: Error) => end(1, error.message));
+    const connect: typeof connectToBroker = Reflect.get(process, CONNECT_TO_SIMULATOR) ?? connectToBroker;
+    connect({ guard, end }).then(start, (error: Error) => end(1, error.message));
   } else if (!isUnderTouchstone && process.stdin.isTTY) {
     end(2, USAGE);
   } else {
@@ -96,14 +101,14 @@ export function serve(program: NodeProgram<never>): void {
 function createServedRuntime(
   first: Message,
   program: NodeProgram<never>,
-  { publish }: ServedConnection,
+  { capture, publish }: ServedConnection,
   guard: ServedProcess['guard'],
 ): NodeRuntime {
   const { TOUCHSTONE_NODE: node = first.dest, TOUCHSTONE_DATA_DIR: folder } = process.env;
   return createNodeRuntime(node, program, {
-    publish: (to, body, seq, seen) => publish(to, seq, seen, serializeEnvelope({ src: node, dest: to, body })),
-    report: (event, seq, seen) => publish(EVENT_DEST, seq, seen, lazyJsonText(event)),
-    capture: serializeToLazyJson,
+    publish: (to, body, seq, seen) => publish(to, seq, seen, { src: node, dest: to, body }),
+    report: (event, seq, seen) => publish(EVENT_DEST, seq, seen, event),
+    capture,
     setTimer(ms, action) {
       const timer = setTimeout(() => guard(action), ms);
       return { cancel: () => clearTimeout(timer) };

@@ -1,5 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Envelope } from '../../../../hosts/node-api/envelope.js';
+import { BATCH_DEST } from '../../../../hosts/process/batch.js';
 import type { IncarnationContext } from '../../../../hosts/sim/incarnation.js';
 import { createScratchFolder } from '../data-folder.js';
 import type { LinkCommand } from '../environment.js';
@@ -11,6 +13,7 @@ import { nodeArgvOf } from './node-script.js';
 
 const NO_PAYLOAD = Buffer.alloc(0);
 const END: InputFrame = { words: ['end'], payload: NO_PAYLOAD };
+const BATCH_WORDS = ['send', BATCH_DEST, '-', '-'];
 const READY: StepResult = {
   frames: [],
   last: { words: ['ready', LOCKSTEP_VERSION, '-', 'space'], payload: NO_PAYLOAD },
@@ -52,12 +55,13 @@ export function startHostedLink(command: LinkCommand, context: IncarnationContex
 
   const channel: LinkChannel = {
     write(header, payload) {
-      byteCount += payload.length;
-      isAbandoned ||= ++frameCount > MAX_STEP_FRAMES || byteCount > MAX_STEP_BYTES;
-      if (isAbandoned) return;
+      if (!admit(1, payload.length)) return;
       const words = header.includes(' ') ? header.split(' ') : [header];
       if (words[0] === 'sync') unansweredSyncs++;
       frames.push({ words, payload: payload.length === 0 ? NO_PAYLOAD : Buffer.from(payload) });
+    },
+    writeBatch(lines, size) {
+      if (admit(lines.length, size)) frames.push({ words: BATCH_WORDS, payload: NO_PAYLOAD, lines });
     },
     wait: (how, time) => endStep({ words: [how, '-'], payload: NO_PAYLOAD, time }),
     flush: () => endStep(frames.pop()!),
@@ -76,6 +80,13 @@ export function startHostedLink(command: LinkCommand, context: IncarnationContex
     abandon: () => void (isAbandoned = true),
   };
 
+  function admit(count: number, bytes: number): boolean {
+    frameCount += count;
+    byteCount += bytes;
+    isAbandoned ||= frameCount > MAX_STEP_FRAMES || byteCount > MAX_STEP_BYTES;
+    return !isAbandoned;
+  }
+
   function endStep(last: Frame): void {
     if (isAbandoned) return;
     steps.push({ frames, last });
@@ -88,13 +99,10 @@ export function startHostedLink(command: LinkCommand, context: IncarnationContex
     return { words: withDiskState(words, context.disk.faults), time: time + latency };
   }
 
-  function takeStep(words: InputWords, payload: Uint8Array): void {
-    // A program on NATS gets these very bytes, and may change them.
-    const input = {
-      words,
-      payload: command.transport === 'stdio' ? (payload as Buffer) : Buffer.from(payload),
-    };
-    [time, frameCount, byteCount] = [context.now(), 0, 0];
+  function takeStep(words: InputWords, payload: Uint8Array | Envelope): void {
+    const input = toInputFrame(command, words, payload);
+    time = context.now();
+    frameCount = byteCount = 0;
     if (words[0] === 'synced') unansweredSyncs--;
     if (program === undefined) {
       program = host.start(channel, { argv: argv!, execArgv: [], env: command.environment }, input);
@@ -132,6 +140,13 @@ export function startHostedLink(command: LinkCommand, context: IncarnationContex
     takeDirectOutput: () => '',
     terminate: end,
   };
+}
+
+function toInputFrame({ transport }: LinkCommand, words: InputWords, payload: Uint8Array | Envelope): InputFrame {
+  if (!(payload instanceof Uint8Array)) return { words, payload: NO_PAYLOAD, envelope: payload };
+  // A program on NATS gets these very bytes, and may change them.
+  const isShared = transport !== 'stdio' && payload.length > 0;
+  return { words, payload: isShared ? Buffer.from(payload) : (payload as Buffer), envelope: undefined };
 }
 
 function createDataFolder(): string {

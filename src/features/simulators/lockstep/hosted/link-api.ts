@@ -1,16 +1,31 @@
 /** The interface between the simulator and the Node.js link (links/node), which is bundled separately. */
 
+import type { LazyJson } from '../../../../history/json/lazy-json.js';
+import type { Envelope } from '../../../../hosts/node-api/envelope.js';
+
 /** A frame's header without the payload's length. A hosted link gets numbers without the detour through text. */
 export type InputWords = readonly (string | number)[];
 
 export interface InputFrame {
   words: InputWords;
   payload: Buffer;
+  /** Replaces the payload of a delivery to a hosted node on NATS. */
+  envelope?: Envelope | undefined;
+}
+
+/** A line of a batch (see batch.ts) that has not been serialized. */
+export interface BatchLine {
+  dest: string;
+  seq: number;
+  seen: number | undefined;
+  payload: Envelope | LazyJson;
 }
 
 /** How the link reaches the simulator: over FIFOs, or by direct calls if it is hosted. */
 export interface LinkChannel {
   write(header: string, payload: string | Uint8Array): void;
+  /** Sends a batch of about `size` bytes without serializing it. Only a hosted link can. */
+  writeBatch?(lines: readonly BatchLine[], size: number): void;
   /** Sends `idle` or `block`, and flushes. */
   wait(how: 'idle' | 'block', untilNs: number | undefined): void;
   /** Called after any other frame that ends a step. */
