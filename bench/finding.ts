@@ -9,7 +9,6 @@ import { listViolatedRules } from '../src/features/search/explore/tally.js';
 import { generateWithIngredients } from '../src/features/search/generate/plans.js';
 import { createPilotScenario, searchSetupsOf } from '../src/features/search/generate/setups.js';
 import { discardPooledProcesses } from '../src/features/simulators/lockstep/pool.js';
-import { discardSpareWorker } from '../src/run/worker-pool.js';
 import { withNodeCommand } from '../src/scenario/overrides.js';
 import type { Scenario } from '../src/scenario/scenario.js';
 import { FINDING_FOLDER, PROTOCOLS, protocolCommand } from './finding/protocols.js';
@@ -81,7 +80,6 @@ async function printRates(bugs: PlantedBug[], first: number, count: number, want
         generateWithIngredients({ pilot, ...generator }, seed).ingredients.some((name) => wanted.includes(name)),
     );
     const runs = await measureRuns(pilot, generator, seeds);
-    discardSpareWorker();
     discardPooledProcesses();
     console.log(`${bug.name.padEnd(46)} ${summarize(runs).text}`);
     all.push(...runs);

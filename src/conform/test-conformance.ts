@@ -14,6 +14,7 @@ import { resolveSystemArgument } from '../app/system-argument.js';
 import { escapeTerminal } from '../report/escape.js';
 import { addBrokenRequirements } from '../report/requirements.js';
 import { PLAIN_LAYOUT } from '../report/terminal/layout.js';
+import { withSharedWorkers } from '../run/worker-pool.js';
 import { addIfAbsent } from '../support/collections.js';
 import { concludeSuite, type TestedSuite } from './conclude-suite.js';
 import { formatConformanceConclusion, quoteRequirementOf } from './conclusion.js';
@@ -49,7 +50,7 @@ export async function testConformance(
   for (const suite of Object.values(SUITES))
     if (suite.appliesTo(system, request)) Object.assign(stages, await suite.open(test));
 
-  const tested = withSearchFindings(await stages.search(await stages.run(request)));
+  const tested = withSearchFindings(await withSharedWorkers(async () => stages.search(await stages.run(request))));
 
   const verdict = concludeSuite(tested, nameOrPath, context.program);
   const { results } = verdict;

@@ -9,6 +9,7 @@ import { stopSimulationsWhen } from '../run/simulation-watch.js';
 import { type Activity, beginActivity, observeActivities, setActivityDetail } from '../support/activity.js';
 import { shareCommandCache } from '../support/command-cache.js';
 import { createHangDetector, HANG_CHECK_MS, sampleProcessTree } from '../support/hang-detector.js';
+import { importNatively } from '../support/import-file.js';
 import { compiledEntry } from '../support/package-root.js';
 import { guardGroup, releaseGroup } from '../support/process-groups.js';
 import { addSecrets, listSecrets, type Secret } from '../support/redact.js';
@@ -38,8 +39,6 @@ export interface WorkerPoolOptions<Task, TaskResult, Interim = TaskResult> {
   isHosting?: boolean;
   /** Whether tasks may run in real time. If this process dies, their workers are left to stop what they have started. */
   isRealTime?: boolean;
-  /** Leaves a worker running for the next pool that would start the same process. See `discardSpareWorker`. */
-  leavesSpareWorker?: boolean;
   /** Returns the next task, or undefined if none is left. A promise must resolve when `signal` is aborted. */
   next(): Task | undefined | Promise<Task | undefined>;
   onResult(result: TaskResult, task: Task): void;
@@ -98,8 +97,17 @@ type WorkerMessage<TaskResult, Interim> =
 const STOP_DESCRIPTOR = 4;
 const stopFiles = new WeakMap<ChildProcess, number>();
 
-/** Worker side: runs the parent's tasks one at a time until the parent disconnects. */
+type Work = (task: never) => unknown;
+
+/** The `work` of the entry that was loaded last. */
+let latestWork: Work | undefined;
+
+/** Worker side: runs the parent's tasks one at a time until the parent disconnects. A spare worker loads further entries. */
 export function serveTasks<Task, TaskResult>(work: (task: Task) => TaskResult | Promise<TaskResult>): void {
+  const isServing = latestWork !== undefined;
+  latestWork = work;
+  if (isServing) return;
+  const workByEntry = new Map<string, Work>();
   observeActivities(
     (activity) => {
       sendToParent({ activity });
@@ -108,10 +116,14 @@ export function serveTasks<Task, TaskResult>(work: (task: Task) => TaskResult | 
     (detail) => sendToParent({ detail }),
   );
   stopSimulationsWhen(() => fstatSync(STOP_DESCRIPTOR).size > 0);
-  process.on('message', async (task: Task) => {
-    let reply: WorkerReply<TaskResult>;
+  process.on('message', async ({ entry, task }: { entry: string; task: never }) => {
+    let reply: WorkerReply<unknown>;
     try {
-      reply = { result: await work(task), secrets: listSecrets(), seen: takeSeenSecrets() };
+      if (!workByEntry.has(entry)) {
+        if (workByEntry.size > 0) await importNatively(compiledEntry(entry));
+        workByEntry.set(entry, latestWork!);
+      }
+      reply = { result: await workByEntry.get(entry)!(task), secrets: listSecrets(), seen: takeSeenSecrets() };
     } catch (error) {
       reply = { error: error instanceof Error ? `${error.name}: ${error.message}` : String(error) };
     }
@@ -130,18 +142,40 @@ function sendToParent(message: WorkerMessage<unknown, unknown>): void {
   if (process.connected) process.send!(message, undefined, undefined, () => {});
 }
 
-let spare: { kind: string; child: ChildProcess } | undefined;
+/** The idle workers that pools have left, each with the settings that it was started with. */
+const spares = new Map<ChildProcess, string>();
+let spareScopes = 0;
 
-/** Ends the worker that a pool has left running, unless another pool has taken it. */
-export function discardSpareWorker(): void {
-  spare?.child.kill('SIGKILL');
-  spare = undefined;
+/**
+ * Lets the pools that run during `work` pass their workers on to each other. V8 takes seconds to optimize a new worker's code, and
+ * an old one also keeps the processes of the user's programs.
+ */
+export async function withSharedWorkers<Result>(work: () => Promise<Result>): Promise<Result> {
+  spareScopes++;
+  try {
+    return await work();
+  } finally {
+    if (--spareScopes === 0) await dismissSpareWorkers();
+  }
+}
+
+async function dismissSpareWorkers(): Promise<void> {
+  const children = [...spares.keys()];
+  spares.clear();
+  await Promise.all(children.map(dismiss));
 }
 
 function takeSpareWorker(kind: string): ChildProcess | undefined {
-  const child = spare?.kind === kind && spare.child.connected ? spare.child : undefined;
-  if (child !== undefined) spare = undefined;
+  const child = spares.keys().find((one) => spares.get(one) === kind && one.connected);
+  if (child !== undefined) spares.delete(child);
   return child;
+}
+
+async function dismiss(child: ChildProcess): Promise<void> {
+  if (child.connected) child.disconnect();
+  const timer = setTimeout(() => child.kill('SIGKILL'), EXIT_GRACE_MS);
+  if (child.exitCode === null && child.signalCode === null) await once(child, 'exit');
+  clearTimeout(timer);
 }
 
 function forkWorker({ entry, isHosting, isRealTime }: WorkerSettings): ChildProcess {
@@ -171,22 +205,22 @@ export async function runWorkerPool<Task extends object, TaskResult, Interim = T
 ): Promise<void> {
   const { signal, killSignal } = options;
   const kind = JSON.stringify([
-    options.entry,
     options.isHosting === true,
-    options.isRealTime,
+    options.isRealTime === true,
     process.cwd(),
     process.env,
     shareCommandCache(),
   ]);
   const children = new Set<ChildProcess>();
+  const busy = new Set<ChildProcess>();
   let isClosed = false;
   let acceptsLateResults = killSignal !== undefined;
   let started = 0;
   let retried = 0;
   let hasStoppedHosting = false;
   const isStopped = (): boolean => isClosed || signal?.aborted === true;
-  const killAll = (exitSignal: NodeJS.Signals): void => {
-    for (const child of children) child.kill(exitSignal);
+  const killAll = (exitSignal: NodeJS.Signals, targets = children): void => {
+    for (const child of targets) child.kill(exitSignal);
   };
 
   function startWorker(): ChildProcess {
@@ -211,7 +245,9 @@ export async function runWorkerPool<Task extends object, TaskResult, Interim = T
       retry = undefined;
       if (task === undefined || isStopped()) break;
       if (child === undefined || !child.connected || child.killed || !children.has(child)) child = startWorker();
-      const reply = await sendTask<TaskResult, Interim>(child, task, options.onInterimResult);
+      busy.add(child);
+      const reply = await sendTask<TaskResult, Interim>(child, options.entry, task, options.onInterimResult);
+      busy.delete(child);
       if (isClosed || (signal?.aborted && (!acceptsLateResults || 'cause' in reply))) break;
       if ('result' in reply) {
         addSecrets(reply.secrets);
@@ -230,23 +266,15 @@ export async function runWorkerPool<Task extends object, TaskResult, Interim = T
       else throw new Error(`a worker process that runs scenarios exited with ${reply.cause}`);
     }
     if (child === undefined) return;
-    if (!options.leavesSpareWorker || !children.delete(child)) return dismiss(child);
-    discardSpareWorker();
-    spare = { kind, child };
-  }
-
-  async function dismiss(child: ChildProcess): Promise<void> {
-    if (child.connected) child.disconnect();
-    const timer = setTimeout(() => child.kill('SIGKILL'), EXIT_GRACE_MS);
-    if (children.has(child)) await once(child, 'exit');
-    clearTimeout(timer);
+    if (spareScopes === 0 || options.isRealTime || isStopped() || !children.delete(child)) return dismiss(child);
+    spares.set(child, kind);
   }
 
   function interrupt(): void {
     if (options.stopsSimulations?.()) {
       acceptsLateResults = true;
       for (const child of children) requestStop(child);
-    } else killAll(killSignal ?? 'SIGKILL');
+    } else killAll(killSignal ?? 'SIGKILL', busy);
     setTimeout(() => killAll('SIGKILL'), INTERRUPT_GRACE_MS[options.isRealTime ? 'realTime' : 'simulated']).unref();
   }
 
@@ -289,6 +317,7 @@ function withoutHosting<Task>(task: Task): Task {
 /** Returns the worker's reply, or the cause of its exit if that comes first. */
 function sendTask<TaskResult, Interim>(
   child: ChildProcess,
+  entry: string,
   task: object,
   onInterimResult: ((result: Interim) => void) | undefined,
 ): Promise<WorkerReply<TaskResult> | { cause: string }> {
@@ -319,7 +348,7 @@ function sendTask<TaskResult, Interim>(
     const onExit = (code: number | null, signal: string | null): void => finish({ cause: signal ?? `code ${code}` });
     child.on('message', onMessage).on('exit', onExit).on('error', reject);
     // Send errors are ignored: the exit handler reports a worker that has died.
-    child.send(task, () => {});
+    child.send({ entry, task }, () => {});
   });
 }
 

@@ -23,6 +23,8 @@ const KIND = 'bytecode';
 const MAX_FOLDERS = 32;
 /** During a longer command, V8 discards the bytecode that ran only at the start. */
 const MAX_CPU_MICROS = 5e6;
+const TASKS_BEFORE_STORING = 3;
+
 /** Runs the command line. Its bytecode is stored at exit, and so includes the functions that the command has called. */
 export function startCommand(bundle: string, entry: string): void {
   const args = process.argv.slice(2);
@@ -35,14 +37,23 @@ export function startCommand(bundle: string, entry: string): void {
   });
 }
 
-/** Runs a worker or a node. Its bytecode is stored at once, because it may end by being killed. */
+/**
+ * Runs a worker or a node. Either may end by being killed, so a node's bytecode is stored at once, and a worker's after its first
+ * tasks, when it includes the functions that they have called.
+ */
 export function startWorker(bundle: string, entry: string): void {
-  runEntry(bundle, entry, [])?.();
+  const store = runEntry(bundle, entry, []);
+  if (store === undefined || process.send === undefined) return store?.();
+  let tasks = 0;
+  process.prependListener('message', () => tasks++ === TASKS_BEFORE_STORING && store());
+  process.on('exit', () => tasks <= TASKS_BEFORE_STORING && store());
 }
 
 /** Returns a function that stores the bytecode, unless there is no need or no place to. */
 function runEntry(bundle: string, entry: string, variant: unknown[]): (() => void) | undefined {
   const require = createRequire(bundle);
+  // A spare worker runs further entries.
+  if (bundle in require.cache) return void require.cache[bundle]!.exports[entry]();
   const module = Object.assign(new Module(bundle), { filename: bundle, loaded: true });
   // A user's module that imports the library must get this copy of its classes and state.
   require.cache[bundle] = module;

@@ -44,10 +44,15 @@ export type WorkerNews = Activity | { notice: string } | { index: number; histor
 process.on('disconnect', () =>
   Promise.all(Object.values(PERFORMERS).map(({ close }) => close?.())).finally(() => process.exit(EXIT.asExpected)),
 );
-serveTasks(async (given: WorkerRunTask): Promise<WorkerRunResult> => {
+serveTasks((given: WorkerRunTask) => {
+  observeHistoryPaths((history) => sendInterimResult({ index: given.index, history } satisfies WorkerNews));
+  // The worker's next task may come from another pool.
+  return performTask(given).finally(() => observeHistoryPaths(() => {}));
+});
+
+async function performTask(given: WorkerRunTask): Promise<WorkerRunResult> {
   const { index, hostChoice, hosting } = given;
   addSecrets(given.secrets);
-  observeHistoryPaths((history) => sendInterimResult({ index, history } satisfies WorkerNews));
   let request: RunRequest;
   try {
     request = await parseRunRequest(given.flags);
@@ -69,7 +74,7 @@ serveTasks(async (given: WorkerRunTask): Promise<WorkerRunResult> => {
     result.coverage = measureCoverage(run, run.log, task.scenario.definition.spec.promises ?? []);
   const history = given.isHostable && hosting === undefined && readFileSync(run.history!);
   return history && isCleanPass(run, history) ? { result, digest: digestRun(history) } : { result };
-});
+}
 
 /** Returns undefined unless the run is a clean pass. Nothing listens for SIGINT here, so it ends even an endless loop. */
 async function recordHostedPass(

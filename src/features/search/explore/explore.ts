@@ -3,7 +3,7 @@ import { digestRun } from '../../../run/divergence.js';
 import { hasHostablePrograms } from '../../../run/launcher.js';
 import { fromPortableScenario, toPortableScenario } from '../../../run/open-system.js';
 import { hasUserPrograms, userCommandsOf } from '../../../run/user-programs.js';
-import { discardSpareWorker, runWorkerPool } from '../../../run/worker-pool.js';
+import { runWorkerPool } from '../../../run/worker-pool.js';
 import { nodeArgvOf } from '../../simulators/lockstep/hosted/node-script.js';
 import { discardPooledProcesses } from '../../simulators/lockstep/pool.js';
 import { hasNativeNodes } from '../../simulators/native/native-nodes.js';
@@ -112,7 +112,6 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
       throw new Error(problem);
     },
   });
-  discardSpareWorker();
   if (!signal?.aborted) confirmFirstSeed();
   if (!signal?.aborted || collector.isComplete()) return collector.finish();
   for (const [first, failures] of unconfirmed)

@@ -5,7 +5,7 @@ import type { Transport } from '../../../hosts/node-api/transport.js';
 import { digestRun } from '../../../run/divergence.js';
 import { SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
 import { toPortableScenario } from '../../../run/open-system.js';
-import { discardSpareWorker, runWorkerPool } from '../../../run/worker-pool.js';
+import { runWorkerPool } from '../../../run/worker-pool.js';
 import { withNodeCommand, withSeed } from '../../../scenario/overrides.js';
 import { parseScenario } from '../../../scenario/parse.js';
 import type { Scenario } from '../../../scenario/scenario.js';
@@ -197,7 +197,7 @@ async function measureEcho(onMessage: string) {
   const pilot = withNodeCommand(unplanned, command, undefined, 'stdio');
   const runs = createPilotRuns();
   const observe = jest.fn(runs.observe);
-  const { profile, listViolations } = await measureNodes(pilot, {}, { ...runs, observe }).finally(discardSpareWorker);
+  const { profile, listViolations } = await measureNodes(pilot, {}, { ...runs, observe });
   expect(profile).toEqual(measureProfile(pilot, {}, runs));
   expect(listViolations()).toEqual(runs.listViolations(pilot));
   return { observed: observe.mock.calls.length, rules: listViolations()[0]?.rules };

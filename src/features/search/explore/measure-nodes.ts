@@ -17,8 +17,7 @@ export interface Measurement {
 }
 
 /**
- * Performs the pilot runs of nodes. After the first, a worker hosts them if it can, and then waits for the search with its code
- * already compiled. The caller must discard that worker unless it searches. Throws NotSimulableError.
+ * Performs the pilot runs of nodes. After the first, a worker hosts them if it can. Throws NotSimulableError.
  */
 export async function measureNodes(
   pilot: Scenario,
@@ -52,7 +51,6 @@ async function measureInWorker(task: PilotTask): Promise<PilotTaskResult | undef
     entry: 'src/features/search/explore/worker.ts',
     jobs: 1,
     isHosting: true,
-    leavesSpareWorker: true,
     next: () => tasks.shift(),
     onResult: (result) => (measured = result),
     onHostingFailure: () => false,

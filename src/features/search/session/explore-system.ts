@@ -11,7 +11,7 @@ import type { SearchSetup, System } from '../../../banks/system/system.js';
 import { listFaultKinds } from '../../../history/fault-kinds.js';
 import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
 import { searchHostOf } from '../../../run/host-traits.js';
-import { discardSpareWorker } from '../../../run/worker-pool.js';
+import { withSharedWorkers } from '../../../run/worker-pool.js';
 import { ScenarioError } from '../../../scenario/scenario-error.js';
 import { hasNativeNodes } from '../../simulators/native/native-nodes.js';
 import { createExplorationCollector } from '../explore/collector.js';
@@ -45,7 +45,7 @@ export async function exploreSystem(
 ): Promise<ExploredScenario> {
   const system = resolveSystemArgument(nameOrPath);
   return withNativeFallback(given, context, (request) =>
-    exploreGenerated(system, nameOrPath, request, context, hooks).finally(discardSpareWorker),
+    withSharedWorkers(() => exploreGenerated(system, nameOrPath, request, context, hooks)),
   );
 }
 
