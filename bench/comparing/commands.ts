@@ -49,7 +49,7 @@ export function measureStages(args: string[], { folder, env }: Project, file: st
 /** Interrupts `conform --sim` at its first verdict. Returns the CPU seconds until then, and the exit code. */
 export async function measureFirstVerdict(system: string, { folder, env }: Project) {
   const before = treeCpuSeconds();
-  const command = [join(PACKAGE_ROOT, CLI), 'conform', system, '--sim'];
+  const command = [join(PACKAGE_ROOT, CLI), 'conform', system, '--sim', '--verbose'];
   const child = spawn(process.execPath, command, { cwd: folder, env, stdio: ['ignore', 'pipe', 'pipe'] });
   const closed = once(child, 'close');
   const stderr = text(child.stderr);

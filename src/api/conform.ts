@@ -1,6 +1,8 @@
 import { rulesInReportOrder } from '../../checkers/core/violation-order.js';
 import { listOptionsAddedTo, type OptionName } from '../app/options/option-table.js';
 import { formatConformanceResults } from '../conform/conclusion.js';
+import { formatBriefConclusion } from '../conform/report/brief-failure.js';
+import { formatBriefVerdict } from '../conform/report/brief-verdict.js';
 import type { ConformanceRun } from '../conform/report/conformance-run.js';
 import type { ConformanceSummary } from '../conform/report/summary.js';
 import { testConformance } from '../conform/test-conformance.js';
@@ -70,9 +72,11 @@ export async function conform(system: string, options: ConformOptions = {}): Pro
       // A custom checker is an object of this process.
       const jobs = request.checkers.some((checker) => typeof checker !== 'string') ? 1 : request.jobs;
       const outcome = await testConformance(system, { ...request, jobs }, context);
-      const { runs, summary, conclusion, followUp, code } = outcome;
+      const { runs, summary, conclusion, verdict, followUp, code } = outcome;
       const formatResults = (layout: TextLayout) =>
-        [`${formatConformanceResults(outcome, layout)}\n${conclusion}\n`, ...followUp.format(layout)].join('\n');
+        layout.isVerbose
+          ? [`${formatConformanceResults(outcome, layout)}\n${conclusion}\n`, ...followUp.format(layout)].join('\n')
+          : formatBriefVerdict(outcome, verdict.code, layout) + formatBriefConclusion(verdict, followUp, layout);
       return {
         ...summarizeOutcome(code, formatResults),
         summary,

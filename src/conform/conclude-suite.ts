@@ -44,6 +44,8 @@ export interface SuiteVerdict {
   results: ConformanceResults;
   /** The lines that say what the baseline excuses, or whether it was written. */
   baselineNotes: string;
+  /** The lines that the baseline lacks. */
+  newGaps: string[];
   /** The text that says what to fix next, if that is not a run of the suite. */
   advice: string | undefined;
   /** What to fix next: a run, or else an explanation. */
@@ -63,7 +65,7 @@ export function concludeSuite(tested: TestedSuite, nameOrPath: string, program: 
   };
 
   const baseline = applyBaseline(tested, evidence);
-  const { isExcused, notes: baselineNotes = '', obligations = evidence.obligations } = baseline ?? {};
+  const { isExcused, notes: baselineNotes = '', newGaps = [], obligations = evidence.obligations } = baseline ?? {};
   const search = baseline?.isSearchExcused ? undefined : evidence.search;
   const searchFailure = search?.failures.find((report) => !isExcused?.(report));
   const lacking = ofSuite.find((one) => obligations.includes(one));
@@ -89,6 +91,7 @@ export function concludeSuite(tested: TestedSuite, nameOrPath: string, program: 
     code,
     results: { ...tested.results, suiteReport, ...(isExcused && { isExcused }) },
     baselineNotes,
+    newGaps,
     advice: guard.explain() ?? searchAdvice,
     toFix: guard.explain() ?? searchFix ?? chooseRunToFix(runs, isExcused)?.report,
   };

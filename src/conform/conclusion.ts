@@ -1,4 +1,4 @@
-/** The last lines that `conform` prints: the results, and the one thing to fix next. */
+/** Chooses the one thing to fix next, and formats the verbose report of `conform`. report/brief-verdict.ts begins the short one. */
 
 import { findingIdOf } from '../../checkers/core/finding-id.js';
 import { isLikelyRootCause, violationsInReportOrder } from '../../checkers/core/violation-order.js';
@@ -15,6 +15,7 @@ import { PLAIN_LAYOUT } from '../report/terminal/layout.js';
 import { firstViolationPerRule } from '../report/violations.js';
 import { splitMessageLines } from '../support/plain-text.js';
 import { pluralize } from '../support/pluralize.js';
+import { GENERATED_SEARCH } from './baseline/gaps.js';
 import type { ConformanceResults } from './conform-hooks.js';
 import { type ConformanceRun, isInconclusive } from './report/conformance-run.js';
 import { hasFailed, quoteRequirement } from './report/render-requirements.js';
@@ -98,9 +99,18 @@ export function formatConformanceConclusion(
   return formatFailureScreen({ head, steps, tail: commands }, layout).trimEnd();
 }
 
+/** Returns the name under which requirements and baselines list a run. */
+export function nameScenarioOf(report: Report, search: ConformanceResults['search']): string {
+  return search?.failures.includes(report) ? GENERATED_SEARCH : scenarioNameOf(report.file ?? '');
+}
+
 /** Returns the lines that quote the requirement which explains a failed run best, and link to it. They are not escaped. */
-export function quoteRequirementOf(report: Report, { requirements = [] }: ConformanceSummary): string[] {
-  const { requirement, step } = chooseRequirementToQuote(report, requirements);
+export function quoteRequirementOf(
+  report: Report,
+  { requirements = [] }: ConformanceSummary,
+  scenario?: string,
+): string[] {
+  const { requirement, step } = chooseRequirementToQuote(report, requirements, scenario);
   if (requirement === undefined) return [];
   // The quote makes sense only beside its step.
   const isInSummary = step === undefined || (step === report.unmet[0] && deriveReportOutcome(report).kind === 'missed');
@@ -118,8 +128,9 @@ export function quoteRequirementOf(report: Report, { requirements = [] }: Confor
 export function chooseRequirementToQuote(
   report: Report,
   requirements: readonly RequirementResult[],
+  scenario = scenarioNameOf(report.file ?? ''),
 ): { requirement: RequirementResult | undefined; step?: Report['unmet'][number] } {
-  const failed = requirements.filter(({ failedIn }) => failedIn?.includes(scenarioNameOf(report.file ?? '')));
+  const failed = requirements.filter(({ failedIn }) => failedIn?.includes(scenario));
   const [first] = violationsInReportOrder(report.checks);
   const owner = first && findOwnerOfRule(failed, findingIdOf(first.checker, first.violation));
   // A node that exits or never replies fails a step, whatever that step is about.

@@ -4,6 +4,7 @@ import type { History } from '../history/history.js';
 import type { ExcuseTest, SkippedSuite } from '../report/ci/junit.js';
 import type { Report } from '../report/report.js';
 import type { TextLayout } from '../report/terminal/layout.js';
+import type { SuiteVerdict } from './conclude-suite.js';
 import type { ConformanceRun } from './report/conformance-run.js';
 import type { ConformanceSummary, SummaryAdditions } from './report/summary.js';
 import type { MachineCheck } from './simulation-guard.js';
@@ -26,9 +27,9 @@ export interface ConformHooks {
   onUnsupported?(run: ConformanceRun, feature: string): void;
   /** Receives the run at which the generated search failed. */
   onSearchFailure?(report: Report, history: History | undefined): void;
-  /** Called when all runs have ended. `next` is what the conclusion will say to fix: a run, or else an explanation. */
-  onSummary?(results: ConformanceResults, next: Report | string | undefined): void;
-  /** Called before shrinking, which takes long and may be interrupted. */
+  /** Called when all runs have ended. */
+  onSummary?(verdict: SuiteVerdict): void;
+  /** Receives the verbose conclusion before shrinking, which takes long and may be interrupted. */
   onConclusion?(text: string): void;
 }
 

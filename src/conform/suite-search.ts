@@ -6,6 +6,8 @@ export const MAX_CONFORMANCE_SEARCH_SEEDS = 100;
 /** What the baseline and the exit code depend on, of a search that has followed the scenarios. */
 export interface SuiteSearch {
   code: number;
+  /** How it ended, as in `passed 100 seeds`. */
+  result: string;
   /** The failing runs that it saved. */
   failures: Report[];
   /** What keeps it from passing, as a baseline lists it: the IDs of findings, `missed` or `unknown`. */

@@ -1,6 +1,8 @@
 import type { AppContext } from '../app/context.js';
 import type { RunRequest } from '../app/options/run-request.js';
 import type { System } from '../banks/system/system.js';
+import type { ExplanationStep } from '../report/explanation/step.js';
+import type { Report } from '../report/report.js';
 import type { TextLayout } from '../report/terminal/layout.js';
 import type { TestedSuite } from './conclude-suite.js';
 import type { ConformHooks } from './conform-hooks.js';
@@ -50,11 +52,23 @@ export interface FollowUpResult {
   hasKeptFile: boolean;
   /** The lines that suggest a further command, or ''. */
   nextStep: string;
-  /** Returns the paragraphs that the library's `explain` adds to the conclusion. */
+  /** Returns what shrinking has made of a failure, for the short report. */
+  describeSmallest(layout: TextLayout): SmallestFailure | undefined;
+  /** Returns the paragraphs that a verbose report adds to the conclusion. */
   format(layout: TextLayout): string[];
   /** Return further keys of the `--json` document, and further fields of the library's result. */
   toJson(): object;
   toResultFields(): object;
+}
+
+export interface SmallestFailure {
+  /** The run that was shrunk, and the ID of the finding that was preserved. */
+  source: Report | undefined;
+  finding: string;
+  /** One sentence on the result, for a report that explains another run or the original one. */
+  note: string;
+  /** Absent if it could not be shrunk. `lines` show its size and its steps, and `rerun` is the command that runs it. */
+  smallest?: { summary: string; lines: string[]; steps: readonly ExplanationStep[]; rerun: string };
 }
 
 export const SUITES: Readonly<Record<string, Suite>> = {};

@@ -16,7 +16,8 @@ import { addBrokenRequirements } from '../report/requirements.js';
 import { PLAIN_LAYOUT } from '../report/terminal/layout.js';
 import { withSharedWorkers } from '../run/worker-pool.js';
 import { addIfAbsent } from '../support/collections.js';
-import { concludeSuite, type TestedSuite } from './conclude-suite.js';
+import { GENERATED_SEARCH } from './baseline/gaps.js';
+import { concludeSuite, type SuiteVerdict, type TestedSuite } from './conclude-suite.js';
 import { formatConformanceConclusion, quoteRequirementOf } from './conclusion.js';
 import type { ConformanceResults, ConformHooks } from './conform-hooks.js';
 import { keepFailedSteps } from './keep-failed-steps.js';
@@ -26,6 +27,7 @@ import { openWrittenSuite } from './written-suite.js';
 export interface ConformanceOutcome extends ConformanceResults {
   /** What the baseline excuses, and what to fix next. */
   conclusion: string;
+  verdict: SuiteVerdict;
   followUp: FollowUpResult;
   /** Why the simulation has stopped the suite, if it has. */
   stopReason: ReturnType<TestedSuite['guard']['stopReason']>;
@@ -54,7 +56,7 @@ export async function testConformance(
 
   const verdict = concludeSuite(tested, nameOrPath, context.program);
   const { results } = verdict;
-  hooks.onSummary?.(results, verdict.toFix);
+  hooks.onSummary?.(verdict);
   const concluded = { ...tested, results };
   const planned = stages.planFollowUp(concluded, verdict.code);
   const layout = planned.explainsFailure ? undefined : (hooks.layout ?? PLAIN_LAYOUT);
@@ -62,8 +64,10 @@ export async function testConformance(
     verdict.advice ??
     formatConformanceConclusion(results.runs, results.summary, results.isExcused, context.program, layout);
   const ofSearch = results.search?.failures.find((report) => report === verdict.toFix);
-  const quote = ofSearch === undefined ? [] : quoteRequirementOf(ofSearch, results.summary).map(escapeTerminal);
-  const conclusion = verdict.baselineNotes + [advice, ...quote].join('\n');
+  const quote =
+    ofSearch === undefined ? [] : quoteRequirementOf(ofSearch, results.summary, GENERATED_SEARCH).map(escapeTerminal);
+  const gaps = verdict.newGaps.map((line) => `not in the baseline: ${escapeTerminal(line)}\n`).join('');
+  const conclusion = gaps + verdict.baselineNotes + [advice, ...quote].join('\n');
   hooks.onConclusion?.(conclusion);
 
   const followUp = await planned.perform();
@@ -72,13 +76,14 @@ export async function testConformance(
   if (notice !== undefined) context.onNotice(notice);
   // The follow-up comes after the verdict is printed, and the user may interrupt that too.
   const code = results.interrupted || followUp.interrupted ? EXIT.interrupted : verdict.code;
-  return { ...results, conclusion, followUp, stopReason: tested.guard.stopReason(), code };
+  return { ...results, conclusion, verdict, followUp, stopReason: tested.guard.stopReason(), code };
 }
 
 function withSearchFindings(tested: TestedSuite): TestedSuite {
   const { summary, search } = tested.results;
   if (search === undefined || summary.requirements === undefined) return tested;
-  const requirements = addBrokenRequirements(summary.requirements, search.failures);
+  const failures = search.failures.map((report) => ({ ...report, file: GENERATED_SEARCH }));
+  const requirements = addBrokenRequirements(summary.requirements, failures);
   return { ...tested, results: { ...tested.results, summary: { ...summary, requirements } } };
 }
 

@@ -13,6 +13,7 @@ const NO_FOLLOW_UP: FollowUpResult = {
   interrupted: false,
   hasKeptFile: false,
   nextStep: '',
+  describeSmallest: () => undefined,
   format: () => [],
   toJson: () => ({}),
   toResultFields: () => ({}),

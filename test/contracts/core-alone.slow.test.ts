@@ -61,7 +61,7 @@ test("refuses to simulate a user's node, and has no command of a feature", async
 
 test("passes a bank's conformance suite, and fails a mutant", async () => {
   const conform = ['conform', 'mutex-ledger', '--sim', '--seeds', '2'];
-  expect(await touchstone(core, ...conform)).toEqual([0, expect.stringMatching(/^All scenarios passed/m)]);
+  expect(await touchstone(core, ...conform)).toEqual([0, expect.stringMatching(/^PASS {2}Ran /m)]);
   expect(await touchstone(core, 'run', 'my-scenario.yaml', '--sim', '--mutant', 'queue-ignored')).toEqual([
     1,
     expect.stringMatching(/^FAIL +mutual-exclusion\/overlap/m),

@@ -187,7 +187,17 @@ function createBuggyCopy({
 
 /** Runs `conform` on the easiest scenarios and returns its exit code and final paragraph. */
 async function runConform(system: string, node: string, first: number): Promise<{ code: number; message: string }> {
-  const args = ['conform', system, '--node', node, '--first', String(first), '--out', join(folder, 'runs')];
+  const args = [
+    'conform',
+    system,
+    '--node',
+    node,
+    '--first',
+    String(first),
+    '--verbose',
+    '--out',
+    join(folder, 'runs'),
+  ];
   const { code, out } = await runCli(args);
   return { code, message: out.slice(out.lastIndexOf('\n\n')) };
 }

@@ -52,7 +52,7 @@ test('accepts a baseline that commit ad43b4b wrote, and --fail-fast does not sto
 test('a run that the broker refuses neither enters a baseline nor is excused by one', async () => {
   const broker = await startEmbeddedBroker({ users: [{ user: 'u', password: 'right' }] });
   try {
-    const flags = ['--nats', `nats://u:wrong@127.0.0.1:${broker.port}`, '--baseline', baseline];
+    const flags = ['--nats', `nats://u:wrong@127.0.0.1:${broker.port}`, '--verbose', '--baseline', baseline];
     const first = await conform([...flags, '--update-baseline']);
     expect([first.code, existsSync(baseline)]).toEqual([4, false]);
     expect(first.out).toMatch(/Did not write the baseline .*: 3 runs did not complete\./);
@@ -69,7 +69,7 @@ test('a run that the broker refuses neither enters a baseline nor is excused by 
   }
 });
 
-test('an interrupt between two runs writes no baseline and names the scenarios that did not run', async () => {
+test('an interrupt between two runs writes no baseline and counts the scenarios that did not run', async () => {
   const controller = new AbortController();
   let out = '';
   const { code } = await conform(['--baseline', baseline, '--update-baseline'], {
@@ -80,7 +80,7 @@ test('an interrupt between two runs writes no baseline and names the scenarios t
     },
   });
   expect([code, existsSync(baseline)]).toEqual([130, false]);
-  expect(out).toContain('- 2 scenarios not run because of the interrupt: reference-');
+  expect(out.replace(/\s+/g, ' ')).toMatch(/INTERRUPTED .* 2 scenarios not run because of the interrupt/);
 });
 
 test('--fail-fast writes no incomplete baseline, and every format says what did not run', async () => {
@@ -96,7 +96,7 @@ test('--fail-fast writes no incomplete baseline, and every format says what did 
     baseline,
     '--update-baseline',
   ];
-  const { code, out, err } = await conform(['--fail-fast', '--json', ...files]);
+  const { code, out, err } = await conform(['--fail-fast', '--json', '--verbose', ...files]);
   expect([code, existsSync(baseline)]).toEqual([1, false]);
   expect(err).toContain('Did not write the baseline');
   const { runs, conformance } = JSON.parse(out);
@@ -147,7 +147,17 @@ describe('--only', () => {
   test('every report lists the other scenarios, and no search follows', async () => {
     const formats = ['junit', 'csv', 'markdown', 'html', 'badge'];
     const files = formats.flatMap((format) => [`--${format}`, join(folder, format)]);
-    const { code, out, err } = await runCli([...only, '--sim', '--seeds', '1', '--out', folder, '--json', ...files]);
+    const { code, out, err } = await runCli([
+      ...only,
+      '--verbose',
+      '--sim',
+      '--seeds',
+      '1',
+      '--out',
+      folder,
+      '--json',
+      ...files,
+    ]);
     const { conformance, search } = JSON.parse(out);
     const { total, started } = conformance.scenarios;
     expect([code, search, conformance.notRun[0].reason]).toEqual([0, undefined, 'only']);

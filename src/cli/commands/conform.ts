@@ -8,6 +8,8 @@ import { formatConformanceResults } from '../../conform/conclusion.js';
 import type { ConformHooks } from '../../conform/conform-hooks.js';
 import { conformanceScopeOf, DEFAULT_SIMULATED_SEEDS } from '../../conform/plan-suite.js';
 import { renderBadge } from '../../conform/report/badge.js';
+import { formatBriefConclusion } from '../../conform/report/brief-failure.js';
+import { formatBriefVerdict } from '../../conform/report/brief-verdict.js';
 import { renderSummaryHtml, renderSummaryMarkdown } from '../../conform/report/render-summary.js';
 import { MAX_CONFORMANCE_SEARCH_SEEDS } from '../../conform/suite-search.js';
 import { testConformance } from '../../conform/test-conformance.js';
@@ -16,7 +18,7 @@ import type { AddCommand } from '../command.js';
 import { setExtensibleAction } from '../command-extension.js';
 import { type CliConsole, contextOf } from '../console.js';
 import { addOptions, addRequirementFlags, declareOption } from '../flags/option-flags.js';
-import { createRunLinePrinter } from '../output/conformance-lines.js';
+import { createBriefLinePrinter, createRunLinePrinter } from '../output/conformance-lines.js';
 import { addReportFlags, HTML_OPTION, openReports, type ReportFlags } from '../output/report-files.js';
 
 export interface ConformFlags extends ReportFlags {
@@ -136,9 +138,11 @@ export async function printConformance(
   const context = contextOf(console);
   const reports = openReports(flags, console);
   const { print, layout } = reports;
-  const lines = createRunLinePrinter(conformanceScopeOf(request), print);
+  const { isVerbose } = layout;
+  const lines = isVerbose ? createRunLinePrinter(conformanceScopeOf(request), print) : createBriefLinePrinter(print);
+  let hasPrintedError = false;
   const warnings: Report[] = [];
-  const { summary, followUp, code } = await testConformance(system, request, context, {
+  const { summary, verdict, followUp, code } = await testConformance(system, request, context, {
     layout,
     print,
     distribute: distribute?.(request, context),
@@ -147,14 +151,16 @@ export async function printConformance(
     onVerdict(run, errorText) {
       lines.add(run);
       if (run.warning !== undefined) warnings.push(run.warning);
-      if (errorText !== undefined) console.err(errorText);
+      if (errorText === undefined || (hasPrintedError && !isVerbose)) return;
+      hasPrintedError = true;
+      console.err(errorText);
     },
     onSearchFailure: (report, history) => reports.add(report, history),
     // The files are written before shrinking, which the user may interrupt. Only the JSON document waits for it.
-    onSummary(results, next) {
+    onSummary({ results, code, toFix: next }) {
       const { summary, skipped, unselected, plannedRuns, search, suiteReport, isExcused, additions } = results;
       lines.flush();
-      print(`\n${formatConformanceResults(results, layout)}\n`);
+      print(isVerbose ? `\n${formatConformanceResults(results, layout)}\n` : formatBriefVerdict(results, code, layout));
       const subject = `${summary.system}, ${summary.scenarios.started} of ${summary.scenarios.total} scenarios`;
       const toHref = (path: string) => encodeURI(relative(dirname(flags.html ?? ''), path));
       const html = {
@@ -178,9 +184,10 @@ export async function printConformance(
       const rest = hasSearchFailed ? 'search failed' : suiteReport && 'undecided';
       if (flags.badge !== undefined) writeOutputFile('--badge', flags.badge, renderBadge(summary, rest));
     },
-    onConclusion: (text) => print(`${text}\n`),
+    ...(isVerbose && { onConclusion: (text) => print(`${text}\n`) }),
   });
-  if (followUp.nextStep !== '') print(`\n${followUp.nextStep}`);
+  if (!isVerbose) print(formatBriefConclusion(verdict, followUp, layout));
+  else if (followUp.nextStep !== '') print(`\n${followUp.nextStep}`);
   reports.printJson({
     outcome: outcomeOfExitCode(code),
     asExpected: code === EXIT.asExpected,

@@ -2,6 +2,7 @@ import { type ConformanceRun, hasOnlyWarning } from '../../conform/report/confor
 import type { ConformancePlan } from '../../conform/report/summary.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
+import { addIfAbsent } from '../../support/collections.js';
 
 /** Prints the results of `conform` as they arrive. */
 export interface RunLinePrinter {
@@ -10,6 +11,22 @@ export interface RunLinePrinter {
   addUnsupported(run: ConformanceRun, feature: string): void;
   /** Prints the line of a scenario whose remaining seeds will not run. */
   flush(): void;
+}
+
+const MAX_BRIEF_LINES = 3;
+
+/** Prints only the first few scenarios that do not pass, so that a long suite shows early that it will fail. */
+export function createBriefLinePrinter(print: (text: string) => void): RunLinePrinter {
+  const printed = new Set<number>();
+  return {
+    flush() {},
+    addUnsupported() {},
+    add(run) {
+      const label = labelOf(run);
+      if (run.report.asExpected || label === 'stopped' || printed.size >= MAX_BRIEF_LINES) return;
+      if (addIfAbsent(printed, run.number)) print(formatColumns(run.number, label, run.report.scenario ?? ''));
+    },
+  };
 }
 
 /** On a broker, each run gets a line. Simulated runs are many and short, so all seeds of a scenario share one. */

@@ -32,7 +32,7 @@ export const JUNIT_OPTION = ['--junit <file>', 'also write the results as JUnit 
 
 export const VERBOSE_OPTION = [
   '--verbose',
-  'print a failure in full: statistics, checks, every step and every command',
+  'print the full report: every scenario, statistics, checks, every step and every command',
 ] as const;
 
 export function addReportFlags(command: Command): Command {

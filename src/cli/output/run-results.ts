@@ -2,7 +2,12 @@ import { EXIT } from '../../app/exit-code.js';
 import type { FinishedRun, RunObserver } from '../../app/run/execute-runs.js';
 import type { PlannedRun } from '../../app/run/plan-runs.js';
 import { withFinalState } from '../../app/run/run-report.js';
+import { escapeTerminal } from '../../report/escape.js';
+import { deriveReportOutcome } from '../../report/outcome.js';
+import { type Report, reportTitle } from '../../report/report.js';
+import { formatCutLine, type TextLayout } from '../../report/terminal/layout.js';
 import { formatBriefResult, renderTerminalReport } from '../../report/terminal/terminal-report.js';
+import { splitMessageLines } from '../../support/plain-text.js';
 import { pluralize } from '../../support/pluralize.js';
 import type { CliConsole } from '../console.js';
 import type { CommandReports } from './report-files.js';
@@ -12,7 +17,11 @@ export interface RunPrinter extends Pick<RunObserver, 'onRun'> {
   finish(end: { interrupted: boolean }): number;
 }
 
-/** Prints the results of runs. A single run gets a full report. Among several runs, only the unexpected ones do. */
+/** Beyond this many runs, those that go as expected show only as progress. */
+const MAX_LISTED_RUNS = 20;
+const MAX_FULL_REPORTS = 3;
+
+/** Prints the results of runs. A single run gets a full report. Among several runs, only the unexpected ones do, and among many only the first few. */
 export function createRunPrinter(
   planned: readonly PlannedRun[],
   reports: CommandReports,
@@ -20,12 +29,16 @@ export function createRunPrinter(
 ): RunPrinter {
   const { print, layout, codes } = reports;
   const isSeveral = planned.length > 1;
+  const listsEach = layout.isVerbose || planned.length <= MAX_LISTED_RUNS;
+  let fullReports = 0;
 
   function onRun({ index, report, code, errorText, loadHistory }: FinishedRun): void {
-    const isBrief = isSeveral && code === EXIT.asExpected;
-    const history = !isBrief || reports.needsHistories ? loadHistory() : undefined;
+    const isExpected = code === EXIT.asExpected;
+    const isBrief = isExpected ? isSeveral : !listsEach && fullReports++ >= MAX_FULL_REPORTS;
+    const history = !isBrief || !isExpected || reports.needsHistories ? loadHistory() : undefined;
     if (errorText !== undefined) console.err(errorText);
-    else if (isBrief) print(formatBriefResult(report, layout));
+    else if (isBrief && !isExpected) print(formatFailedRun(report, layout));
+    else if (isBrief) print(listsEach ? formatBriefResult(report, layout) : '');
     else {
       const full = history === undefined ? report : withFinalState(report, planned[index]!.scenario, history);
       const before = codes.length > 0 ? '\n' : '';
@@ -43,6 +56,12 @@ export function createRunPrinter(
       return interrupted ? EXIT.interrupted : code;
     },
   };
+}
+
+function formatFailedRun(report: Report, layout: TextLayout): string {
+  const { kind, summary } = deriveReportOutcome(report);
+  const name = escapeTerminal(report.file ?? reportTitle(report));
+  return `${formatCutLine(`${kind.padEnd(7)}  ${name}: `, splitMessageLines(summary)[0], layout)}\n`;
 }
 
 /** The labels under which the summary counts unexpected runs, with their exit codes. */

@@ -45,7 +45,7 @@ function fakeConsole(columns?: number, env = {}) {
 const PILOT = { label: 'pilot runs', text: 'run 1' };
 
 test.each<Parameters<typeof fakeConsole>>([[undefined], [80, { TERM: 'dumb' }]])(
-  'a log gets a line at least every ten seconds, and a new phase sooner (%#)',
+  'a log gets a line every ten seconds at first, and a new phase sooner (%#)',
   (...args) => {
     const { console, written, wait } = fakeConsole(...args);
     const end = showActivity(console, PILOT);
@@ -67,6 +67,13 @@ test('the first line of every silence comes within five seconds', () => {
   console.out('result\n');
   wait(5);
   expect(written.slice(-2)).toEqual(['result\n', 'pilot runs: run 1 (64 s)\n']);
+});
+
+test('a long wait gets a line a minute', () => {
+  const { console, written, wait } = fakeConsole();
+  showActivity(console, PILOT);
+  wait(210);
+  expect(written).toEqual([4, 13, 22, 31, 40, 81, 141, 201].map((seconds) => `pilot runs: run 1 (${seconds} s)\n`));
 });
 
 test('a series of short phases is not silent, unless it prints results', () => {

@@ -38,7 +38,9 @@ export interface SuiteEvidence {
 export interface BaselineResult {
   /** The exit code of the runs and the search. */
   code: number;
-  /** The lines that say what is new, what is excused, and whether the file was written. */
+  /** The lines that the baseline lacks. */
+  newGaps: string[];
+  /** The lines that say what is excused, and whether the file was written. */
   notes: string;
   isExcused: ExcuseTest;
   isSearchExcused: boolean;
@@ -129,7 +131,6 @@ export function compareWithBaseline(baseline: Baseline, evidence: SuiteEvidence)
     excused.filter(({ line, expectation }) => baseline.lines.has(line) || !expectation?.isBesideViolation),
   );
   const notes = [
-    ...newLines.map((line) => `not in the baseline: ${escapeTerminal(line)}`),
     ...(known.length > 0 ? [`The baseline excuses ${countFailures(known)}.`] : []),
     ...(isExact ? [] : ['Some of its lines do not name their finding in full. --update-baseline completes them.']),
     ...obstacles.map(({ why }) => `A baseline never excuses that ${why}.`),
@@ -140,6 +141,7 @@ export function compareWithBaseline(baseline: Baseline, evidence: SuiteEvidence)
   const searchCodes = search === undefined || isSearchKnown ? [] : [search.code];
   return {
     code: worstExitCode([...runCodes, ...searchCodes, ...obstacles.map(({ code }) => code)]),
+    newGaps: newLines,
     notes: notes.map((note) => `${note}\n`).join(''),
     isExcused,
     isSearchExcused: isSearchKnown && !search!.isIncomplete,
@@ -169,6 +171,7 @@ export function updateBaseline(
   if (obstacle !== undefined)
     return {
       code: obstacle.code,
+      newGaps: [],
       notes: `Did not write the baseline ${escapeTerminal(file)}: ${obstacle.why}.\n`,
       isExcused: () => false,
       isSearchExcused: false,

@@ -1,6 +1,7 @@
 import { isNote, type ObligationKind } from '../../../checkers/core/obligations/obligation.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import type { SystemSpec } from '../../history/header.js';
+import type { Report } from '../../report/report.js';
 import { assessRequirements, type PlannedRequirement, type RequirementResult } from '../../report/requirements.js';
 import { groupByKey } from '../../support/collections.js';
 import { pluralize } from '../../support/pluralize.js';
@@ -264,6 +265,12 @@ export interface SummarySection {
   link?: { id: string; text: string };
 }
 
+/** A problem that the short report names in one line, beside the one that it explains. */
+export interface FurtherCause {
+  name: string;
+  summary: string;
+}
+
 /** The sentences with which a feature describes its own part of a summary. */
 export interface SummaryAdditions {
   /** Begins the first paragraph, and ends with a space. */
@@ -272,6 +279,10 @@ export interface SummaryAdditions {
   extent: string;
   sections: SummarySection[];
   untested: string[];
+  /** The sentences that stand for the warnings among `sections` in the short report. */
+  warnings: string[];
+  /** The causes of the runs whose failures the feature groups itself. */
+  causes: { covers(report: Report): boolean; listOthers(explained: Report): FurtherCause[] };
   /** Whether `extent` and `untested` cover all scenarios, so that nothing need be said about schedules and real time. */
   isWholeSuite: boolean;
   /** Whether the sections say all that the table of failures would. */

@@ -20,13 +20,15 @@ const EXTRA_HEIGHT_FOR_TRAFFIC = 5;
 /** Fewer lines explain nothing, so a long head makes the report longer than a screen. */
 const MIN_STEPS_HEIGHT = 9;
 
+/** Traffic gets a few lines beyond `height`, unless `isStrict`. */
 export function formatFailureScreen(
   { head, steps, tail }: FailureScreen,
   layout: TextLayout,
   height = SCREEN_HEIGHT,
+  isStrict = false,
 ): string {
   const blankLines = 2;
-  const extra = isExplainedByTraffic(steps) ? EXTRA_HEIGHT_FOR_TRAFFIC : 0;
+  const extra = isExplainedByTraffic(steps) && !isStrict ? EXTRA_HEIGHT_FOR_TRAFFIC : 0;
   const room = Math.max(height + extra - head.length - tail.length - blankLines, MIN_STEPS_HEIGHT);
   return joinSections([head, formatRelevantSteps(steps, room, layout), tail]);
 }

@@ -1,4 +1,4 @@
-import { displayWidth } from '../../support/display-width.js';
+import { displayWidth, truncateToWidth } from '../../support/display-width.js';
 import { escapeTerminal } from '../escape.js';
 import { NO_COLORS, type Palette } from './palette.js';
 
@@ -47,6 +47,18 @@ export function wrapText(
   // Escape again: text that was harmless in mid-line may be a CI command at the start of a line.
   const [first, ...rest] = [...lines, line ?? ''].map(escapeTerminal);
   return [`${prefix}${first}`, ...rest.map((one) => `${' '.repeat(indent)}${one}`)];
+}
+
+/** Escapes `text`, and cuts it so that it fits on one line after `prefix`. */
+export function formatCutLine(prefix: string, text: string, { width }: TextLayout): string {
+  return prefix + truncateToWidth(escapeTerminal(text), Math.max(width - prefix.length, MIN_TEXT_WIDTH));
+}
+
+/** Replaces the middle of a list of more than `max` lines with a note, so that `kept` lines are left beside it. */
+export function abridgeLines(lines: readonly string[], max: number, kept = max - 1): readonly string[] {
+  if (lines.length <= max) return lines;
+  const note = `  ... ${lines.length - kept} more lines, which --verbose prints`;
+  return [...lines.slice(0, Math.ceil(kept / 2)), note, ...lines.slice(-Math.floor(kept / 2))];
 }
 
 /** Text always gets at least this many columns. A narrower terminal wraps the lines itself. */

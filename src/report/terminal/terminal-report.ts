@@ -4,7 +4,7 @@ import { endSentence } from '../../../checkers/core/findings.js';
 import type { Violation } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
 import { traitsOf } from '../../history/traits.js';
-import { collapseRepeats, joinWithAnd } from '../../support/format-text.js';
+import { collapseRepeats, joinWithAnd, truncateText } from '../../support/format-text.js';
 import { splitMessageLines } from '../../support/plain-text.js';
 import { pluralize } from '../../support/pluralize.js';
 import { formatShortProof } from '../certificate.js';
@@ -37,7 +37,7 @@ import {
   formatTrafficCommand,
   joinSections,
 } from './failure-screen.js';
-import { PLAIN_LAYOUT, type TextLayout, wrapOnTerminal, wrapText } from './layout.js';
+import { abridgeLines, PLAIN_LAYOUT, type TextLayout, wrapOnTerminal, wrapText } from './layout.js';
 import { outcomeColor } from './palette.js';
 import { describeStalls } from './stall-list.js';
 import { formatStatistics } from './statistics-lines.js';
@@ -65,6 +65,7 @@ export function renderTerminalReport(
         ],
     listInSections(report, 'output')
       .filter((line) => line.trim() !== '')
+      .map((line) => (layout.isVerbose ? line : truncateText(line, MAX_OUTPUT_LINE_LENGTH)))
       .flatMap((line) => wrapOnTerminal('  ', 4, line, layout, 2)),
     formatCheckTable(report, layout, ' (--json gives the reasons)'),
     history !== undefined && layout.isVerbose ? formatMissingEvidence(report, history, layout) : [],
@@ -76,8 +77,15 @@ export function renderTerminalReport(
       : describeStalls(history).flatMap((line) => wrapText('  ', 4, line, layout, 2)),
     [...formatHistoryPointers(report), `rerun    ${rerunCommandOf(report)}`],
   ];
-  return joinSections(sections);
+  return joinSections(
+    layout.isVerbose ? sections : sections.map((lines) => abridgeLines(lines, MAX_SECTION_LINES, KEPT_LINES)),
+  );
 }
+
+/** A part of a report, such as a final ledger, may grow with the run. Only a verbose report has all of a long one. */
+const MAX_SECTION_LINES = 80;
+const KEPT_LINES = 16;
+const MAX_OUTPUT_LINE_LENGTH = 1000;
 
 function omits(report: Report, part: NonNullable<ReportSection['omits']>[number]): boolean {
   return listInSections(report, 'omits').includes(part);
@@ -96,13 +104,14 @@ export function isCutToScreen(report: Report, { isVerbose }: TextLayout): boolea
   return isVerbose !== true && (kind === 'fail' || (kind === 'missed' && report.unmet.length > 0));
 }
 
-function buildFailureScreen(report: Report, history: History | undefined, layout: TextLayout): FailureScreen {
+/** Formats the evidence of the violation or the unmet expectation that a report begins with, and names its other findings. */
+export function describeFirstFailure(report: Report, history: History | undefined, layout: TextLayout) {
   const violations = firstViolationPerRule(report.checks);
   const unmet = [...report.unmet];
   const first = deriveReportOutcome(report).kind === 'fail' ? violations.shift() : undefined;
   const steps = (first && report.explanations?.[0]?.steps) ?? [];
-  const details = first && formatDetailLines(first.violation, layout);
-  const evidence =
+  const { evidence = [], choices = [] } = (first && formatDetailLines(first.violation, layout)) ?? {};
+  const proof =
     first === undefined
       ? formatEvents(history, unmet.shift()?.events ?? [], layout)
       : formatShortProof(report.checks, first.checker, first.violation, !hasCauseSteps(steps)).flatMap((line) =>
@@ -115,21 +124,26 @@ function buildFailureScreen(report: Report, history: History | undefined, layout
     })),
     ...unmet.map((one) => ({ name: `unmet expectation at ${formatUnmetExpectation(report, one)}` })),
   ];
+  return { isViolation: first !== undefined, proof, evidence, steps, choices, others };
+}
+
+function buildFailureScreen(report: Report, history: History | undefined, layout: TextLayout): FailureScreen {
+  const { isViolation, proof, evidence, steps, choices, others } = describeFirstFailure(report, history, layout);
   return {
     head: [
       ...formatQualifiedHeadline(report, layout),
-      ...evidence,
+      ...proof,
       ...wrapOnTerminal('found in ', 9, `${reportTitle(report)}: ${describeOrigin(report)}`, layout),
       ...(history === undefined ? [] : describeStalls(history)).flatMap((line) =>
         wrapText('stall    ', 9, line, layout),
       ),
-      ...(details?.evidence ?? []),
+      ...evidence,
     ],
     steps,
     tail: [
-      ...(details?.choices ?? []),
+      ...choices,
       ...formatOtherFindings(others, layout),
-      ...(first ? listInSections(report, 'commands') : []),
+      ...(isViolation ? listInSections(report, 'commands') : []),
       ...formatNextCommand(report, isExplainedByTraffic(steps)),
     ],
   };

@@ -41,7 +41,7 @@ test.each([
     const options = ['--node', `node ${main}`, '--sim', '--jobs', '1', '--out', paths.out];
     const { code, out } = await runCli(['conform', system, ...options]);
     expect(code).toBe(exitCode);
-    expect(out).toContain('not run because the traffic exceeded');
+    expect(out.replace(/\s+/g, ' ')).toContain('not run because the traffic exceeded');
     expect(out.replace(/\s+/g, ' ')).toMatch(new RegExp(`Touchstone's limit: [^;]* from n\\d [^;]*; types "${type}"`));
     expect(sizeOf(paths.out)).toBeLessThan(MAX_OUTPUT_BYTES);
   }),

@@ -20,7 +20,7 @@ async function conformOn(options: JetStreamOptions) {
   const worker = runCli(['worker', servers.url, '--jobs', '1'], { interruptible: (work) => work(controller.signal) });
   try {
     const args = ['mutex-ledger', '--sim', '--first', '4', '--seeds', '6', '--out', out, '--workers', servers.url];
-    const { code, out: report, err } = await runCli(['conform', ...args]);
+    const { code, out: report, err } = await runCli(['conform', ...args, '--verbose']);
     return { code, text: (report + err).replace(/\s+/g, ' ') };
   } finally {
     controller.abort();

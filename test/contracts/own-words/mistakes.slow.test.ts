@@ -68,7 +68,7 @@ test('conform leaves out the inherited scenarios whose faults the system does no
   const only = ['--only', 'reference-crashes', '--only', 'reference-no-faults'];
   const flags = ['--sim', '--seeds', '1', '--jobs', '1', ...only];
   const { code, out } = await touchstone('conform', 'conform-ignores-tolerates/system.yaml', ...flags);
-  expect(out).toMatch(/Not tested.*with a fault that the system does not tolerate/s);
+  expect(out.replace(/\s+/g, ' ')).toMatch(/Not tested.*with a fault that the system does not tolerate/s);
   expect(code).toBe(0);
 });
 

@@ -26,7 +26,7 @@ function conformWith(diff: string, requirement: string, ...flags: string[]) {
 
 test('a gap quotes its sentence and links to it, in every format', async () => {
   const files = ['--junit', pathOf('a.xml'), '--html', pathOf('a.html')];
-  const { code, out, err } = await conform('foreign-tx', '--json', ...files);
+  const { code, out, err } = await conform('foreign-tx', '--json', '--verbose', ...files);
   const sentence = 'If the ledger already contains that `tx` from another account, it replies with error 30.';
   const link = ['specs/mutex-ledger/README.md', 'foreign-tx'].join('#');
   expect(code).toBe(1);
@@ -58,6 +58,7 @@ test('a failure that needs a probe step is not shrunk', async () => {
 test('breaking a should gives a warning, and fails nothing', async () => {
   const { code, out, err } = await conform(
     'hold-time',
+    '--verbose',
     '--fail-fast',
     '--junit',
     pathOf('b.xml'),
@@ -130,7 +131,7 @@ test('a requirement on a request that the node does not support is not tested', 
   const diff = `
     mutex-ledger/javascript/node.mjs
     -outcome: (_, { tx }) => ({ type: 'outcome_ok', tx, outcome: outcomes.get(tx) ?? 'unknown' }),`;
-  const { code, out } = await conformWith(diff, 'outcome');
+  const { code, out } = await conformWith(diff, 'outcome', '--verbose');
   expect(code).toBe(0);
   expect(out).toContain('The requirement outcome: the node answers "outcome" with error 10');
 });

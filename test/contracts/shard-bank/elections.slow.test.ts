@@ -37,7 +37,16 @@ test('run passes, with a note on the time and the ballots', async () => {
 });
 
 test('conform shows the note in its summary', async () => {
-  const result = await runWithNode(faultyExamples, 'conform', 'shard-bank', '--only', TITLE, '--seeds', '1');
+  const result = await runWithNode(
+    faultyExamples,
+    'conform',
+    'shard-bank',
+    '--only',
+    TITLE,
+    '--seeds',
+    '1',
+    '--verbose',
+  );
   expect(result).toEqual({ code: 0, text: expect.stringMatching(`Elections: - In scenario \\d+, ${NOTE.source}`) });
 });
 

@@ -104,7 +104,7 @@ describe('beside a server that is not ours', () => {
 
   testWith(WALLET)('a suite starts that member again only in namespaces', async () => {
     const system = writeVariant(`${port - 1} + 1`, {}, usual(), { limits: { patience: '1s' } });
-    const [, text] = await touchstone('conform', system, '--jobs', '1');
+    const [, text] = await touchstone('conform', system, '--verbose', '--jobs', '1');
     expect(text).toMatch(/Fix next: (nothing was started|no scenario failed).*may have changed that server's data/);
   });
 
@@ -136,5 +136,5 @@ testWith(WALLET)('a bypassed proxy leaves a suite with rules undecided', async (
   // The scenarios run in namespaces if the machine has them, where the store is not on localhost.
   const url = `Object.assign(new URL(REDIS_URL), { port: ${DIRECT_PORT} }).href`;
   const system = writeVariant(url, {}, {}, { checks: [rules], limits: { patience: '1s' } });
-  expect(await touchstone('conform', system)).toEqual([3, expect.stringContaining('without its proxy')]);
+  expect(await touchstone('conform', system, '--verbose')).toEqual([3, expect.stringContaining('without its proxy')]);
 });

@@ -41,7 +41,7 @@ testWithPython('conform --sim finds and shrinks a bug, and replay tells a fix fr
   const conform = await touchstone('conform', 'mutex-ledger', '--node', buggy, ...flags);
   const { conformance, shrunk } = JSON.parse(conform.out);
   expect([conform.code, conformance.host, shrunk]).toMatchObject([1, 'sim', [{ operations: 2 }]]);
-  expect(conform.err).toMatch(/\nFix next: .*\nshrinking /s);
+  expect(conform.err).toMatch(/\nFix next: .*\nshrunk /s);
 
   const rerun = await runPrinted(shrunk[0].again, '--json');
   const { history, because } = JSON.parse(rerun.out).runs[0];

@@ -137,7 +137,7 @@ test('a failure of the generated search quotes its requirement', async () => {
   const flags = ['--sim', '--no-shrink', '--junit', pathOf('b.xml')];
   const { code, out } = await runCli(['conform', complete, '--mutant', 'late', ...OPTIONS, ...flags]);
   expect(code).toBe(1);
-  expect(out).toMatch(/Fix next: no scenario failed.*\nRequirement calm: "A node must stay calm."/);
+  expect(out).toMatch(/Fix next: .*\nRequirement calm: "A node must stay calm.".*\(generated search, seed \d+\)/s);
   expect(read('b.xml')).toContain('<failure type="requirement" message="A node must stay calm.">');
 }, 120_000);
 

@@ -41,6 +41,7 @@ async function conform(name: string, text: string, only: string) {
   const { code, out } = await runCli([
     'conform',
     file,
+    '--verbose',
     '--sim',
     '--jobs',
     '1',

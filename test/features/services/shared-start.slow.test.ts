@@ -31,7 +31,7 @@ async function conform(flags: string[], onVerdict = () => {}, overrides: Partial
       onVerdict();
     }
   }
-  const { code } = await runCli(['conform', SHELF, '--sim', '--out', out, ...flags], {
+  const { code } = await runCli(['conform', SHELF, '--verbose', '--sim', '--out', out, ...flags], {
     out: print,
     err: print,
     ...overrides,

@@ -8,7 +8,7 @@ const project = join(top, 'my-node');
 test('the TypeScript starter passes npm install && npm test in a new folder', async () => {
   expect(await shell(`npx touchstone init ${project} --language typescript`)).toMatchObject({ code: 0 });
   const result = await shell('npm install && npm test', project);
-  expect(result).toMatchObject({ code: 0, out: expect.stringContaining('All scenarios passed.') });
+  expect(result).toMatchObject({ code: 0, out: expect.stringMatching(/^PASS {2}Ran /m) });
 });
 
 test('its tests fail if it ignores the queue', async () => {

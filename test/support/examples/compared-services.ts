@@ -49,7 +49,7 @@ export function useServices(host: 'simulated' | 'real time', otherMissing?: stri
   }
 
   const conform = (system: string, ...flags: string[]) =>
-    touchstone('conform', system, ...(isSimulated ? ['--jobs', '1'] : []), ...flags);
+    touchstone('conform', system, '--verbose', ...(isSimulated ? ['--jobs', '1'] : []), ...flags);
 
   function runOnWallet(mode: string, fields: object, ...flags: string[]) {
     const file = join(out, 'scenario.yaml');

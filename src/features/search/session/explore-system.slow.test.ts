@@ -121,7 +121,7 @@ test('conform --sim fails if only its generated search does, and ends with the c
   const badge = join(root, 'badge.svg');
   const flags = ['--sim', '--seeds', '1', '--jobs', '1', '--no-shrink', '--out', newFolder()];
   const conform = (...more: string[]) => runCli(['conform', 'echo', '--node', wrongWith(5), ...flags, ...more]);
-  const { code, out, err } = await conform('--json', '--badge', badge);
+  const { code, out, err } = await conform('--json', '--verbose', '--badge', badge);
   const { conformance, search } = JSON.parse(out);
   expect([code, conformance.scenarios.passed, search.runs]).toEqual([1, 1, lowestFailing]);
   expect(err).toMatch(/explore echo --generate --node '.*' --for 10m\n$/);

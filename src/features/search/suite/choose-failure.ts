@@ -52,7 +52,7 @@ function findScenarioFailure(
     const seeded = alike
       .slice(0, MAX_SHRINK_ATTEMPTS)
       .map((run) => withSeed(withReportedSimulator(scenario, run.report), run.report.seed));
-    return { rule, seeded };
+    return { rule, seeded, source: report };
   }
   return undefined;
 }

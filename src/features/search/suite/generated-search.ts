@@ -27,6 +27,8 @@ export type ConformanceSearch = CompletedSearch | { problem: string };
 export interface FailureToShrink {
   rule: string;
   seeded: Scenario[];
+  /** The report of the first of them. */
+  source: Report | undefined;
 }
 
 export function completedSearchOf(search: ConformanceSearch | undefined): CompletedSearch | undefined {
@@ -86,13 +88,14 @@ function searchFlagsOf(nameOrPath: string, { flags }: RunRequest): OptionFlags {
 
 /** Returns the first new failure that a search found, if it can be shrunk. */
 export function findSearchFailure(
-  { scenario, exploration }: ExploreReport,
+  { scenario, exploration, savedRuns }: ExploreReport,
   isNew: (finding: string) => boolean,
 ): FailureToShrink | undefined {
   const { tally, stop } = exploration;
   const rule = chooseRuleToShrink(scenario, listViolatedRules(tally).filter(isNew));
   if (rule === undefined || (stop !== undefined && stop.reason !== 'failure')) return undefined;
-  return { rule, seeded: tally.rules[rule]!.seeds.map((seed) => scenarioOfSeed(scenario, seed)) };
+  const { seeds } = tally.rules[rule]!;
+  return { rule, seeded: seeds.map((seed) => scenarioOfSeed(scenario, seed)), source: savedRuns.get(seeds[0]) };
 }
 
 /** Formats the last lines of `conform --sim`, which end with the command for a longer search. */

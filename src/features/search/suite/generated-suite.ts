@@ -4,20 +4,22 @@ import type { ConformResult } from '../../../api/conform.js';
 import { EXIT } from '../../../app/exit-code.js';
 import type { RunRequest } from '../../../app/options/run-request.js';
 import { exitCodeOfRuns, type TestedSuite } from '../../../conform/conclude-suite.js';
-import type { ConformanceTest, FollowUpResult, SuiteStages } from '../../../conform/suite.js';
-import { PLAIN_LAYOUT } from '../../../report/terminal/layout.js';
+import type { ConformanceTest, FollowUpResult, SmallestFailure, SuiteStages } from '../../../conform/suite.js';
+import { PLAIN_LAYOUT, type TextLayout } from '../../../report/terminal/layout.js';
 import { toExploreResult } from '../api.js';
 import { createShrinkPrinter } from '../commands/shrink-printer.js';
 import { summarizeFindings } from '../search-result.js';
 import { explorationToJson } from '../session/explore-report.js';
 import { shrinkFailure } from '../session/shrink-failures.js';
-import { formatShrunkFile, shrunkFileToJson } from '../session/shrink-report.js';
+import { formatRerun, formatShrunkFile, formatShrunkParts, shrunkFileToJson } from '../session/shrink-report.js';
+import { explainShrunkScenario } from '../session/shrunk-cause.js';
 import type { ShrunkFile } from '../shrink/scenario-file.js';
 import { chooseFailureToShrink } from './choose-failure.js';
 import {
   type CompletedSearch,
   type ConformanceSearch,
   completedSearchOf,
+  type FailureToShrink,
   formatLongerSearch,
   searchAfterScenarios,
 } from './generated-search.js';
@@ -60,12 +62,16 @@ export function openGeneratedSuite(test: ConformanceTest): Pick<SuiteStages, 'se
       const target = chooseFailureToShrink(concluded, completed);
       async function perform(): Promise<FollowUpResult> {
         const { print, layout = PLAIN_LAYOUT } = hooks;
-        const observer = print ? createShrinkPrinter(request, print, context.program, layout) : {};
+        const observer = print && layout.isVerbose ? createShrinkPrinter(request, print, context.program, layout) : {};
         const shrinking = { ...request, deadline: test.deadline };
         const shrunk = target ? [await shrinkFailure(target.seeded, target.rule, shrinking, context, observer)] : [];
         const isSuggested = suggestsLongerSearch(concluded, code);
         const nextStep = isSuggested ? formatLongerSearch(nameOrPath, request, context.program) : '';
-        return { ...describeShrinking(shrunk, completed, request, context.program), nextStep };
+        return {
+          ...describeShrinking(shrunk, completed, request, context.program),
+          nextStep,
+          describeSmallest: (layout) => target && describeSmallest(shrunk[0], target, request, context.program, layout),
+        };
       }
       return { explainsFailure: target !== undefined, perform };
     },
@@ -88,12 +94,26 @@ function isSearchDue(tested: TestedSuite, test: ConformanceTest): boolean {
   return canSearch(tested, test) && isWanted && !results.interrupted && hasNoFailure;
 }
 
+function describeSmallest(
+  file: ShrunkFile,
+  { rule, source }: FailureToShrink,
+  { flags }: RunRequest,
+  program: readonly string[],
+  layout: TextLayout,
+): SmallestFailure {
+  if ('problem' in file) return { source, finding: rule, note: `${rule} was not shrunk: ${file.problem}` };
+  const { steps } = explainShrunkScenario(file.shrunk);
+  const lines = formatShrunkParts(file, layout, steps);
+  const smallest = { summary: file.shrunk.summary, lines, steps, rerun: formatRerun(file.path, flags, program) };
+  return { source, finding: rule, note: `shrunk   ${rule}: ${file.path}`, smallest };
+}
+
 function describeShrinking(
   shrunk: readonly ShrunkFile[],
   search: CompletedSearch | undefined,
   { flags }: RunRequest,
   program: readonly string[],
-): Omit<FollowUpResult, 'nextStep'> {
+): Omit<FollowUpResult, 'nextStep' | 'describeSmallest'> {
   return {
     interrupted: shrunk.some((file) => 'interrupted' in file),
     hasKeptFile: shrunk.some((file) => 'path' in file),

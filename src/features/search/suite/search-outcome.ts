@@ -5,6 +5,7 @@ import { EXIT } from '../../../app/exit-code.js';
 import type { SuiteSearch } from '../../../conform/suite-search.js';
 import { escapeTerminal } from '../../../report/escape.js';
 import { type TextLayout, wrapText } from '../../../report/terminal/layout.js';
+import { pluralize } from '../../../support/pluralize.js';
 import type { ExplorationOutcome } from '../explore/search-obligations.js';
 import { type ExploreReport, formatExploreReport } from '../session/explore-report.js';
 import type { CompletedSearch, ConformanceSearch } from './generated-search.js';
@@ -15,6 +16,7 @@ export function toSuiteSearch(search: CompletedSearch): SuiteSearch {
   const { code, failures, report } = search;
   return {
     code,
+    result: describeSearchResult(search),
     failures,
     problems: listProblems(report),
     isIncomplete: isIncomplete(search),
@@ -22,6 +24,12 @@ export function toSuiteSearch(search: CompletedSearch): SuiteSearch {
     obligations: report.outcome.obligations,
     advice: formatSearchConclusion(search),
   };
+}
+
+function describeSearchResult({ code, report: { exploration, outcome } }: CompletedSearch): string {
+  if (code === EXIT.asExpected) return `passed ${pluralize(exploration.tally.runs, 'seed')}`;
+  if (code === EXIT.interrupted) return 'was interrupted';
+  return outcome.kind === 'undecided' ? 'is undecided' : outcome.kind === 'broken' ? 'did not complete' : 'failed';
 }
 
 export function formatSearch(search: ConformanceSearch, layout: TextLayout): string {

@@ -1,6 +1,6 @@
 import { rulesInReportOrder } from '../../../../checkers/core/violation-order.js';
 import { EXIT, exitCodeOf } from '../../../app/exit-code.js';
-import { chooseRequirementToQuote } from '../../../conform/conclusion.js';
+import { chooseRequirementToQuote, nameScenarioOf } from '../../../conform/conclusion.js';
 import type { ConformanceOutcome } from '../../../conform/test-conformance.js';
 import { deriveReportOutcome } from '../../../report/outcome.js';
 import { type Report, scenarioNameOf } from '../../../report/report.js';
@@ -31,7 +31,7 @@ export function assessMutant(
   const reports = runs.map(({ report }) => report);
   const killer = [...reports, ...(search?.failures ?? [])].find(showsBug);
   if (killer !== undefined) {
-    const leading = chooseRequirementToQuote(killer, requirements).requirement;
+    const leading = chooseRequirementToQuote(killer, requirements, nameScenarioOf(killer, search)).requirement;
     const broken = requirements.filter(({ status, level }) => status === 'broken' && level === 'must');
     return {
       status: 'killed',

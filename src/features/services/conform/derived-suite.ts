@@ -67,7 +67,7 @@ export async function runDerivedSuite(test: ConformanceTest, given: RunRequest):
 /** The library prints nothing, and so needs no rows. */
 function createOperationPrinter({ print, layout = PLAIN_LAYOUT }: ConformHooks) {
   if (print === undefined) return { add: undefined, finish() {} };
-  const table = createOperationTable(print, layout);
+  const table = createOperationTable(print, layout, !layout.isVerbose);
   let isTuned = false;
   return {
     add(row: ShownOperation): void {

@@ -161,16 +161,25 @@ export function formatOperationProblems(rows: readonly ShownOperation[], layout:
   }).join('');
 }
 
-/** Prints the table of operations row by row. `finish` explains the rows that did nothing. */
-export function createOperationTable(print: (text: string) => void, layout: TextLayout) {
+function formatFirstProblem(rows: readonly ShownOperation[], layout: TextLayout): string {
+  const [first, ...others] = rows.filter(({ problem }) => problem !== undefined);
+  if (first === undefined) return '';
+  const more =
+    others.length > 0 ? `${pluralize(others.length, 'more operation')} did nothing. --dry-run shows why.\n` : '';
+  return `${formatOperationProblems([first], layout).trimStart()}${more}`;
+}
+
+/** Prints the table of operations row by row. `finish` explains the rows that did nothing. If `isBrief`, it prints only the first of those. */
+export function createOperationTable(print: (text: string) => void, layout: TextLayout, isBrief = false) {
   let rows: ShownOperation[] = [];
   return {
     add(row: ShownOperation): void {
-      print((rows.length === 0 ? OPERATION_HEADING : '') + formatOperationRow(row));
+      if (!isBrief) print((rows.length === 0 ? OPERATION_HEADING : '') + formatOperationRow(row));
       rows.push(row);
     },
     finish(): void {
-      if (rows.length > 0) print(`${formatOperationProblems(rows, layout)}\n`);
+      if (isBrief) print(formatFirstProblem(rows, layout));
+      else if (rows.length > 0) print(`${formatOperationProblems(rows, layout)}\n`);
       rows = [];
     },
   };

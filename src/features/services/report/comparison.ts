@@ -2,8 +2,9 @@ import { listFindingIds } from '../../../../checkers/core/finding-id.js';
 import { isNote } from '../../../../checkers/core/obligations/obligation.js';
 import { type ComparisonFacts, SERVER_ERROR_NOTE } from '../../../../checkers/core/verdict.js';
 import type { ConformanceRun } from '../../../conform/report/conformance-run.js';
-import type { SummaryAdditions, SummarySection } from '../../../conform/report/summary.js';
+import type { FurtherCause, SummaryAdditions, SummarySection } from '../../../conform/report/summary.js';
 import type { CompareSettings } from '../../../history/trial-events.js';
+import type { Report } from '../../../report/report.js';
 import { groupByKey } from '../../../support/collections.js';
 import { joinWithAnd } from '../../../support/format-text.js';
 import { sum } from '../../../support/numbers.js';
@@ -148,10 +149,38 @@ export function describeComparison(comparison: ComparisonSummary, runs: readonly
     extent: ` Compared ${pluralize(trials, 'trial')} with ${pluralize(serialRuns, 'serial run')}.`,
     sections: listComparisonSections(comparison),
     untested: listUncompared(comparison),
+    warnings: listBriefWarnings(comparison),
+    causes: {
+      covers: ({ checks }) => findComparisonFinding(checks) !== undefined,
+      listOthers: (explained) => listOtherCauses(comparison.findings, explained),
+    },
     isWholeSuite,
     // The summary lists the findings, and says why scenarios are undecided.
     replacesTable: isWholeSuite && !hasOtherFailure,
   };
+}
+
+function listOtherCauses(findings: readonly SuiteFinding[], { checks }: Report): FurtherCause[] {
+  const found = findComparisonFinding(checks);
+  const explained = found && findings.find(({ name }) => name === toSymptom(found).name);
+  const others = findings.filter(({ cause }) => cause !== explained?.cause);
+  return Array.from(groupByKey(others, ({ cause }) => cause).values(), ([{ name, paths }]) => ({
+    name,
+    summary: `in ${paths.join(', ') || 'the replies'}`,
+  }));
+}
+
+function listBriefWarnings({ serverErrors, unrepeated, notes, waivers }: ComparisonSummary): string[] {
+  return [
+    ...serverErrors.map(({ subject, summary }) => `${subject}: ${summary}`),
+    ...unrepeated,
+    ...waivers.flatMap(({ key, entry, matched }) =>
+      matched === false ? `compare.${key} has "${entry}", which matched nothing.` : [],
+    ),
+    ...Object.entries(notes).flatMap(([kind, subjects]) =>
+      kind === SERVER_ERROR_NOTE && serverErrors.length > 0 ? [] : `${subjects.join(', ')}: ${COMPARISON_NOTES[kind]}.`,
+    ),
+  ];
 }
 
 /** Returns a sentence with a trailing space, or '' if there is no finding. */

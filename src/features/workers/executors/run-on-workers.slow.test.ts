@@ -85,6 +85,7 @@ async function conform(...flags: string[]) {
     '--seeds',
     '2',
     '--no-shrink',
+    '--verbose',
     '--json',
     ...files,
     ...flags,

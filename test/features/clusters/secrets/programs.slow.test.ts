@@ -136,7 +136,10 @@ describe('the comparison in real time', () => {
     const command = `node ${TESTDATA}/counter.cjs ${argument}`;
     const system = serviceWith({ command, inheritEnv: ['DEPLOY_TOKEN'], groups: { cache: { use: 'redis' } } });
     writeFileSync(join(cwd, 'system.yaml'), JSON.stringify(system));
-    const { out } = await startCliProcess(['conform', 'system.yaml', '--jobs', '1', ...flags], { cwd, env }).ended;
+    const { out } = await startCliProcess(['conform', 'system.yaml', '--verbose', '--jobs', '1', ...flags], {
+      cwd,
+      env,
+    }).ended;
     const files = globSync('runs/**', { cwd, absolute: true });
     return { text: out.replace(/\s+/g, ' '), saved: files.map((file) => readFileSync(file, 'utf8')).join('\n') };
   }

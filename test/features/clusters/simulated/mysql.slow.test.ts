@@ -26,6 +26,6 @@ const CASES: [only: string, autocommit: number, code: number, text: RegExp][] = 
 for (const [only, autocommit, code, text] of CASES)
   testServer(`"${only}" exits with ${code} for autocommit=${autocommit}`, async () => {
     const flags = ['--sim', '--jobs', '1', '--no-shrink', '--out', out, '--config', `autocommit=${autocommit}`];
-    const result = await runCli(['conform', SYSTEM, '--only', only, ...flags]);
+    const result = await runCli(['conform', SYSTEM, '--verbose', '--only', only, ...flags]);
     expect([result.code, result.out.replace(/\s+/g, ' ')]).toEqual([code, expect.stringMatching(text)]);
   });

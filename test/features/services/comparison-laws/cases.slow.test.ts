@@ -56,7 +56,18 @@ for (const { name, title, bug } of CASES) {
 
   testIfInstalled(`${name}: ${title}`, async () => {
     const only = bug ? ['--only', bug.race] : [];
-    const output = await runCli(['conform', system, ...only, '--sim', '--jobs', '1', '--json', '--out', out]);
+    const output = await runCli([
+      'conform',
+      system,
+      '--verbose',
+      ...only,
+      '--sim',
+      '--jobs',
+      '1',
+      '--json',
+      '--out',
+      out,
+    ]);
     const result = parseKindResult(output.code, output.out);
     const isRight = bug ? output.code === 1 && JSON.stringify(result.findings).includes(bug.data) : output.code === 0;
     if (!isRight)

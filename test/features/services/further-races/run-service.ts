@@ -31,7 +31,16 @@ export function testWithServers(system: object) {
 }
 
 export function conformWith(system: object, flags: readonly string[]) {
-  return runCli(['conform', writeSystemFile(system), ...flags, '--jobs', '1', '--out', createScratchFolder()]);
+  return runCli([
+    'conform',
+    writeSystemFile(system),
+    ...flags,
+    '--verbose',
+    '--jobs',
+    '1',
+    '--out',
+    createScratchFolder(),
+  ]);
 }
 
 /** Returns the paragraph of a report that begins each finding. */

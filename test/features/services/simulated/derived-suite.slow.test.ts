@@ -17,7 +17,8 @@ const folder = mkdtempSync(join(tmpdir(), 'derived-suite-'));
 afterAll(discardPooledProcesses);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const conform = (...flags: string[]) => runCli(['conform', SYSTEM, '--jobs', '1', '--out', folder, ...flags]);
+const conform = (...flags: string[]) =>
+  runCli(['conform', SYSTEM, '--verbose', '--jobs', '1', '--out', folder, ...flags]);
 const findBug = (bug: string) => conform('--sim', '--fail-fast', '--no-shrink', '--config', `bug=${bug}`);
 
 testConsumer('finds a handler that is not idempotent, and prints a command that repeats it', async () => {
@@ -44,6 +45,6 @@ testConsumer('runs in real time, with a badge and a baseline', async () => {
 
 testConsumer('a bank on JetStream gets a suite', async () => {
   const system = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata/wire/ledger/system.yaml');
-  const { code, out } = await runCli(['conform', system, '--sim', '--first', '4', '--out', folder]);
+  const { code, out } = await runCli(['conform', system, '--verbose', '--sim', '--first', '4', '--out', folder]);
   expect([code, out]).toEqual([0, expect.stringMatching(/1 +pass +transfer alone/)]);
 });

@@ -25,7 +25,7 @@ afterAll(discardPooledProcesses);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const conform = (service: string, ...flags: string[]) =>
-  runCli(['conform', systemOf(service), '--jobs', '1', '--no-shrink', '--out', folder, ...flags]);
+  runCli(['conform', systemOf(service), '--verbose', '--jobs', '1', '--no-shrink', '--out', folder, ...flags]);
 
 /** Returns the summary of a service's suite, and the file of each title. */
 async function derive(service: string, ...flags: string[]) {

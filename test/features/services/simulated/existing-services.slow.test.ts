@@ -173,7 +173,7 @@ for (const [mode, only, text] of [
         groups: { store: { use: 'redis', user: 'app', password: 'app', database: 2 } },
       },
     });
-    const output = await report('conform', system, '--sim', '--jobs', '1', '--only', only);
+    const output = await report('conform', system, '--verbose', '--sim', '--jobs', '1', '--only', only);
     expect(output).toMatch(text);
     expect(output).toMatch(/All scenarios (that ran )?passed/);
   });

@@ -35,7 +35,7 @@ for (const [bug, flags, verdict] of CASES)
     expect(await runLedger(bug, 'run', 'failures', flags)).toMatch(verdict);
   });
 
-const COMPARISONS = { 'no bug': 'All scenarios passed', SKIP_REVISION_CHECK: 'compare/no-serial-order' };
+const COMPARISONS = { 'no bug': 'PASS Ran', SKIP_REVISION_CHECK: 'compare/no-serial-order' };
 
 for (const [bug, report] of Object.entries(COMPARISONS))
   testLedger(`the comparison needs no code with ${bug}`, async () => {

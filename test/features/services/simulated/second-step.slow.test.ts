@@ -21,7 +21,17 @@ function conform(system: string, flags: string[], [before, after] = ['', '']) {
   const copy = mkdtempSync(join(folder, 'service-'));
   cpSync(join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata/steps/second-step'), copy, { recursive: true });
   writeFileSync(join(copy, 'app.py'), readFileSync(join(copy, 'app.py'), 'utf8').replace(before, after));
-  return runCli(['conform', join(copy, system), '--sim', '--jobs', '1', '--out', join(copy, 'runs'), ...flags]);
+  return runCli([
+    'conform',
+    join(copy, system),
+    '--verbose',
+    '--sim',
+    '--jobs',
+    '1',
+    '--out',
+    join(copy, 'runs'),
+    ...flags,
+  ]);
 }
 
 testService('breaks the steps of an update after the one that it needs', async () => {

@@ -60,7 +60,7 @@ describe('restart', () => {
 
   testServers('is part of the derived suite, with work in flight', async () => {
     const flags = ['--sim', '--fail-fast', '--no-shrink', '--config', 'bug=drops-on-stop', '--out', folder];
-    const { out } = await runCli(['conform', join(JOBS, 'system.yaml'), '--jobs', '1', ...flags]);
+    const { out } = await runCli(['conform', join(JOBS, 'system.yaml'), '--verbose', '--jobs', '1', ...flags]);
     expect(out).toMatch(/^Scenario \d+: add: restart of worker1 after BLMOVE/m);
   });
 

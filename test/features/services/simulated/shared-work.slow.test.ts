@@ -74,7 +74,13 @@ testNatively('a search, its shrinker and the nearby schedules of the fix each in
 
 testNatively('conform installs once, and confirms a finding only until one run has repeated it', async () => {
   const { folder, system } = writeProject('volatile');
-  const { code, installations, out, err } = await countInstallations(folder, 'conform', system, '--no-shrink');
+  const { code, installations, out, err } = await countInstallations(
+    folder,
+    'conform',
+    system,
+    '--verbose',
+    '--no-shrink',
+  );
   expect([code, installations]).toEqual([1, 1]);
   const confirmations = err.match(/Found set\/lost in .* Confirming/g)!.length;
   // The second worker may begin before the first has finished.

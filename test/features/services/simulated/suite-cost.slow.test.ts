@@ -30,7 +30,18 @@ async function conformWith(system: string, ...flags: string[]) {
     if (entry === 'start' || (entry !== undefined && entry !== work.at(-1))) work.push(entry);
   }
   subscribe(WORK_CHANNEL, noteWork);
-  const result = await runCli(['conform', system, '--sim', '--jobs', '1', '--json', '--out', out, ...flags]);
+  const result = await runCli([
+    'conform',
+    system,
+    '--verbose',
+    '--sim',
+    '--jobs',
+    '1',
+    '--json',
+    '--out',
+    out,
+    ...flags,
+  ]);
   unsubscribe(WORK_CHANNEL, noteWork);
   const { runs, conformance }: Output = JSON.parse(result.out);
   const crashes = runs.flatMap(({ scenario, history }) => {

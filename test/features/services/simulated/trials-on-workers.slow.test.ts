@@ -18,7 +18,7 @@ testWith(SHELF)('workers divide the trials of a suite, and give the verdicts of 
   try {
     await startCliProcess(['worker', servers.url, '--jobs', '2', '--system', system]).waitFor(/Waiting for jobs/);
     async function listVerdicts(...flags: string[]) {
-      const [code, text] = await touchstone('conform', system, ...flags);
+      const [code, text] = await touchstone('conform', system, '--verbose', ...flags);
       expect([code, text]).toEqual([1, expect.stringContaining('1 finding in stars.value')]);
       return text.match(/\d+ (?:pass|fail|unknown|broken) compare \S+ \+ [^\s,]+/g)?.sort();
     }

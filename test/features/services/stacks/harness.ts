@@ -72,7 +72,14 @@ export function testStack(
 
   async function conform(env: Record<string, string>, flags: readonly string[], folder = '.') {
     installOnce();
-    const args = ['conform', join(folder, 'system.yaml'), ...flags, '--out', mkdtempSync(join(scratch, 'runs-'))];
+    const args = [
+      'conform',
+      join(folder, 'system.yaml'),
+      '--verbose',
+      ...flags,
+      '--out',
+      mkdtempSync(join(scratch, 'runs-')),
+    ];
     const run = startCliProcess(args, { cwd: shop, env });
     runs.push(run);
     const { code, out, err } = await run.ended;
