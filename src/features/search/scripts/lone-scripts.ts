@@ -43,6 +43,8 @@ export interface OperationScript {
   unrepeated?: object[] | undefined;
   /** Returns requests that show whether a member has recovered. There are two, as the first may find a dead connection. */
   probe?(member: string): object[];
+  /** Writes further requests, whose unique arguments differ from those of the entries. */
+  writer?: ReturnType<typeof createScriptWriter>;
 }
 
 export function scriptEachAlone(inputs: ScriptContext): OperationScript[] {
@@ -57,7 +59,8 @@ export function scriptAlone(inputs: ScriptContext, name: string, preparation?: P
   const { updates, reads } = listScriptedOperations(inputs);
   const { between, last, prepared } = inputs.waits;
   const members = chooseMembers(inputs);
-  const { request, requestEverywhere, prepare } = createScriptWriter(inputs, preparation?.choice);
+  const writer = createScriptWriter(inputs, preparation?.choice);
+  const { request, requestEverywhere, prepare } = writer;
   const isRead = reads.includes(name);
   // The script is later repeated with faults, after which one member may miss what another has done. A serial operation is safe only
   // if it sees all earlier requests, so it stays at one member.
@@ -85,6 +88,7 @@ export function scriptAlone(inputs: ScriptContext, name: string, preparation?: P
     preparingCount: preparing.length,
     unrepeated: isRepeated && !inputs.hasLeader ? [...preparing, requests[0], { wait: last }, ...observing] : undefined,
     probe: (at) => [request(name, at), request(name, at)],
+    writer,
   };
 }
 

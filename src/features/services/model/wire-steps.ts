@@ -304,5 +304,8 @@ function listTransactions(exchanges: readonly TrafficExchange[]): Map<TrafficExc
 
 /** Returns the steps of each request. The steps may come from several traces. */
 export function groupByRequest<Step extends WireStep>(steps: readonly Step[]): Step[][] {
-  return [...groupByKey(steps, ({ time, lagMs }) => Math.round(time - 1e6 * lagMs)).values()];
+  return [...groupByKey(steps, requestTimeOf).values()];
 }
+
+/** Returns when the request was sent to which the step is attributed. */
+export const requestTimeOf = ({ time, lagMs }: WireStep) => Math.round(time - 1e6 * lagMs);

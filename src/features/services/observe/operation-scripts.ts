@@ -42,7 +42,8 @@ export function scriptBetweenReads(inputs: ScriptInputs, name: string, preparati
 export function scriptAllInTurn(inputs: ScriptInputs): OperationScript[] {
   const { updates, reads } = listScriptedOperations(inputs);
   if (updates.length < 2) return [];
-  const { request, requestEverywhere, prepare } = createScriptWriter(inputs);
+  const writer = createScriptWriter(inputs);
+  const { request, requestEverywhere, prepare } = writer;
   const { between, last } = inputs.waits;
   const entries = [
     ...updates.flatMap((name, i) => [
@@ -53,7 +54,7 @@ export function scriptAllInTurn(inputs: ScriptInputs): OperationScript[] {
     ...reads.slice(0, 1).flatMap((read) => [...prepare([read]), request(read, chooseMembers(inputs)[0])]),
   ];
   const probe = (at: string) => updates.slice(0, 2).map((name) => request(name, at));
-  return [{ name: 'in-turn', title: 'each update in turn', subjects: updates, entries, probe }];
+  return [{ name: 'in-turn', title: 'each update in turn', subjects: updates, entries, probe, writer }];
 }
 
 /**

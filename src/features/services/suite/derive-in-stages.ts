@@ -44,7 +44,8 @@ export async function deriveInStages(
   async function derive(changes: Partial<SuiteInputs>, canStop: () => boolean): Promise<DerivedSuite | undefined> {
     wasCut = false;
     const suite = await deriveSuite({ ...inputs, ...changes, onOperation }, async (scenario, settings) => {
-      const key = canonicalJson([Object(scenario.source).steps, settings?.changesFrom ?? 0]);
+      const { steps, faults = [] } = Object(scenario.source);
+      const key = canonicalJson([steps, faults, settings?.changesFrom ?? 0]);
       wasCut ||= !traces.has(key) && performance.now() > deadline && canStop();
       return wasCut ? undefined : getOrCreate(traces, key, () => trace(scenario, settings));
     });

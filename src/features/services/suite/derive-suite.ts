@@ -12,6 +12,7 @@ import { type ChosenPairs, choosePairs } from './choose-pairs.js';
 import { chooseComparisonUse, listNeededOperations, scriptComparison } from './comparison.js';
 import { chooseLoad, faultEachGroup } from './group-faults.js';
 import { holdEachRace } from './pair-holds.js';
+import { disturbRecoveries } from './recovery-scenarios.js';
 import { reviewOverlap } from './serial-adapter.js';
 import { observeSpecialStates } from './special-races.js';
 import { describeUnseenWrites, faultEachStep, selectStepFaults } from './step-fault-scenarios.js';
@@ -30,7 +31,8 @@ import { createSuiteScenario, type DerivedSuite, type ScriptTracer, type SuiteIn
  * become the `steps` of scenarios. `ScriptInputs` are the settings from which they are written.
  */
 
-const NEEDS_RULES = 'Outages of groups, and more than two requests at once: that needs rules under "checks".';
+const NEEDS_RULES =
+  'Outages of groups, disturbed recoveries, and more than two requests at once: that needs rules under "checks".';
 const COMPARISON_HINT = 'Whether races and faults leave the state of a serial run: that needs "compare: true".';
 const UNSEEN_OVERLAPS = 'Whether the adapter lets the requests of a race overlap: that needs --sim.';
 
@@ -104,8 +106,14 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
     const scenarios = [createSuiteScenario(inputs, name, title, { steps: entries })];
     return { ...common, scenarios, omissions: observed.omissions, isDiagnostic: true };
   }
-  const testsOverlap = !isCompared && !inputs.sharesMembers;
-  const forRules = await scriptForRules(inputs, scripts, pairs, model, testsOverlap ? trace : undefined);
+  const forRules = await scriptForRules(
+    inputs,
+    scripts,
+    pairs,
+    model,
+    inputs.sharesMembers ? undefined : trace,
+    isCompared,
+  );
   // An adapter may send the requests of a race one at a time, and without the traffic that would go unnoticed.
   const hidesOverlaps = pairs.forRules.length > 0 && !seesTraffic && membersOf(pilot)!.adapter !== undefined;
   const unseenWrites = model ? describeUnseenWrites(inputs, listScriptedOperations(scripts).updates, model) : [];
@@ -127,8 +135,9 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
 
 /**
  * Writes the scenarios for the user's rules: each operation alone, all updates in turn, the races, a concurrent load, a fault at each
- * step, the holds, and the faults of each group. The steps and the holds need the `model`. `trace` serves to test that the requests of
- * a race overlap. It is absent if the comparison's trials show that anyway, and in a dry run, whose shared members have too few clients.
+ * step, the holds, the disturbed recoveries, and the faults of each group. The steps and the holds need the `model`. `trace` serves to find
+ * the recoveries, and to test that the requests of a race overlap, unless the comparison's trials show that anyway. It is absent in a dry
+ * run, whose shared members have too few clients.
  */
 async function scriptForRules(
   inputs: SuiteInputs,
@@ -136,6 +145,7 @@ async function scriptForRules(
   pairs: ChosenPairs,
   model: ServiceModel | undefined,
   trace: ScriptTracer | undefined,
+  isCompared: boolean,
 ): Promise<DerivedSuite> {
   const { pilot, profile } = inputs;
   const serial = [...scriptEachAlone(scripts), ...scriptAllInTurn({ ...scripts, preparations: undefined })];
@@ -144,10 +154,12 @@ async function scriptForRules(
   const races = [...chosen, ...chosen.flatMap(({ variants }) => variants)];
   const stepFaults = model && faultEachStep(inputs, model);
   const holds = model && (await holdEachRace(races, model, inputs.maxSteps));
-  const overlap = model && trace && races.length > 0 ? await reviewOverlap(inputs, races[0], trace) : undefined;
+  const overlap =
+    model && trace && !isCompared && races.length > 0 ? await reviewOverlap(inputs, races[0], trace) : undefined;
+  const recoveries = model && (await disturbRecoveries(inputs, scripts, model, inputs.isBrief ? undefined : trace));
   const operations = Math.min(CONCURRENT_LOAD.maxOperations, profile.shape.contentionOperations ?? Infinity);
   return {
-    ...(stepFaults && { steps: stepFaults.steps }),
+    ...(stepFaults && { steps: stepFaults.steps + recoveries!.steps }),
     whyUnknown: overlap?.whyUnknown,
     scenarios: [
       ...[...serial, ...races].map(({ name, title, entries }) =>
@@ -161,6 +173,7 @@ async function scriptForRules(
       ...(holds?.chosen ?? []).map(({ name, title, entries, faults }) =>
         createSuiteScenario(inputs, name, title, { steps: entries, faults }),
       ),
+      ...(recoveries?.scenarios ?? []),
       ...faultEachGroup(inputs, model?.lagMs ?? 0, model?.leaseMs ?? 0),
     ],
     omissions: [
@@ -168,6 +181,7 @@ async function scriptForRules(
       ...(stepFaults?.omissions ?? []),
       ...(overlap?.omissions ?? []),
       ...(holds?.omissions ?? []),
+      ...(recoveries?.omissions ?? []),
     ],
   };
 }

@@ -72,14 +72,17 @@ export async function holdEachRace(
       for (const [position, point] of wanted.entries()) all.push({ ...scriptHold(race, held, point), position });
     }
   }
+  const { chosen, omissions: leftOut } = limitHolds(all, maxSteps);
+  return { chosen, omissions: [...new Set([...omissions, ...leftOut])] };
+}
+
+/** Keeps as many holds as `maxSteps` allows, those with the lowest `position` first, and names the others. */
+export function limitHolds(all: readonly (HeldRace & { position: number })[], maxSteps: number | undefined) {
   const limit = maxSteps ?? DEFAULT_MAX_STEPS;
   const beyond = new Set(all.toSorted((a, b) => a.position - b.position).slice(limit));
   const titles = all.filter((one) => beyond.has(one)).map(({ title }) => title);
-  if (titles.length > 0)
-    omissions.push(
-      `${pluralize(titles.length, 'hold')} beyond the limit of ${limit} (raise --max-steps): ${titles.join('; ')}.`,
-    );
-  return { chosen: all.filter((one) => !beyond.has(one)), omissions: [...new Set(omissions)] };
+  const omission = `${pluralize(titles.length, 'hold')} beyond the limit of ${limit} (raise --max-steps): ${titles.join('; ')}.`;
+  return { chosen: all.filter((one) => !beyond.has(one)), omissions: titles.length > 0 ? [omission] : [] };
 }
 
 /**

@@ -5,7 +5,7 @@ import { listSparedMembers } from '../../clusters/members/section.js';
 import { toDuration } from '../../search/generate/draws.js';
 import { hasFinalRead } from '../../search/generate/load.js';
 import type { StepFault } from '../model/step-faults.js';
-import { createGroupLookup } from '../model/wire-steps.js';
+import { createGroupLookup, type WireStep } from '../model/wire-steps.js';
 import type { ServiceModel } from '../observe/service-model.js';
 import type { TracedSteps } from '../observe/trace-steps.js';
 import { chooseSteps } from '../plan/choose-steps.js';
@@ -31,10 +31,13 @@ import {
  *   which ends every run.
  */
 
-type FoundStep = TracedSteps['found'][number];
+export type FoundStep = TracedSteps['found'][number];
 
 /** Keeps the faults that the system tolerates and the host can inject. For the others, it returns sentences for the report. */
-export function selectStepFaults(inputs: SuiteInputs, { found, idle: { isRealTime } }: ServiceModel) {
+export function selectStepFaults<Step extends WireStep>(
+  inputs: SuiteInputs,
+  { found, idle: { isRealTime } }: Pick<ServiceModel, 'idle'> & { found: readonly Step[] },
+) {
   const omissions: string[] = [];
   const untolerated = new Set<keyof typeof UNTOLERATED>();
   // The profile lists the kinds of fault that a random search may use. In real time it lacks lost replies, because those need a known
@@ -50,7 +53,7 @@ export function selectStepFaults(inputs: SuiteInputs, { found, idle: { isRealTim
     else untolerated.add(kind);
     return false;
   };
-  const isRecognizable = ({ exchange, route }: FoundStep): boolean => {
+  const isRecognizable = ({ exchange, route }: WireStep): boolean => {
     if (!isRealTime || exchange.message !== undefined) return true;
     omissions.push(
       `Faults at the steps from ${route.replace(' ', ' to ')}, which are not decoded: that needs rules and --sim.`,
@@ -133,7 +136,7 @@ function withoutRepeats(step: FoundStep): FoundStep[] {
 }
 
 /** Steps on different paths of an operation may have the same title, and so may two titles that are cut. */
-function createTitleNumbering(): (title: string) => string {
+export function createTitleNumbering(): (title: string) => string {
   const taken = new Set<string>();
   return (title) => {
     const stem = truncateText(title, MAX_DERIVED_TITLE - 10);

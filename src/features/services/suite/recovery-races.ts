@@ -1,0 +1,168 @@
+import { isDeepStrictEqual } from 'node:util';
+import { formatScenarioDuration, parseDuration } from '../../../hosts/node-api/duration.js';
+import { toDuration } from '../../search/generate/draws.js';
+import { listScriptedOperations } from '../../search/scripts/lone-scripts.js';
+import { chooseMembers } from '../../search/scripts/script-writer.js';
+import { actorOf, isEffectiveWrite, listHandovers, listLaterSteps, shapeOf } from '../model/recovery-steps.js';
+import { formatStepLabel, type WireStep } from '../model/wire-steps.js';
+import type { ScriptInputs } from '../observe/script-inputs.js';
+import type { ServiceModel } from '../observe/service-model.js';
+import type { FaultedScript, FaultedTrace, RecoveryTracer } from '../observe/trace-recovery.js';
+import { listConflictingSteps } from '../plan/background-work.js';
+import { serviceWaitsOf } from '../waits.js';
+import type { HeldRace } from './pair-holds.js';
+import type { FoundStep } from './step-fault-scenarios.js';
+import type { SuiteInputs } from './suite.js';
+
+/**
+ * Writes the races of one write of a recovery. The write is held while a rival runs: a further request, or another member that recovers by
+ * itself. That run is traced, to learn the rival's steps.
+ *
+ * It is not enough to let the rival finish. If two members take over a lock, harm is done only if the first goes on while the second has
+ * the lock. So the hold also ends before each write of the rival, which is then held in turn:
+ *
+ *   n1   GET lock   DEL lock is held ................................   SET lock   GET count   SET count
+ *   n2                  GET lock   DEL lock   SET lock   GET count   SET count is held ..................
+ */
+
+export interface Recovery {
+  /** Its only fault is the crash. */
+  crash: FoundStep;
+  trace: FaultedTrace;
+  /** The steps of `trace` that belong to the recovery. */
+  steps: WireStep[];
+  /** The recovery if another member of the same kind crashes too. */
+  withPeer?: Recovery | undefined;
+}
+
+export interface RecoveryContext {
+  inputs: SuiteInputs;
+  scripts: ScriptInputs;
+  model: ServiceModel;
+  tracer: RecoveryTracer;
+  /** Collects sentences on what is not tested. */
+  omissions: string[];
+}
+
+/** A broker may pass a request to the member that is held, where it waits. Of several, one probably reaches another member. */
+const RIVAL_COUNTS = [1, 4];
+/** The steps of one piece of work follow each other within this time. */
+const WORK_MS = 1000;
+
+/** Returns the races of `step`, the likeliest to find a bug first. */
+export async function raceRecovery(context: RecoveryContext, recovery: Recovery, step: WireStep): Promise<HeldRace[]> {
+  const races: HeldRace[] = [];
+  const isInBackground = step.afterReplyMs >= 0;
+  if (isInBackground) {
+    const same = recovery.withPeer?.steps.find(({ exchange }) => shapeOf(exchange) === shapeOf(step.exchange));
+    races.push(...(await raceWith(context, same ? recovery.withPeer! : recovery, same ?? step, [])));
+  }
+  for (const operation of listRivalOperations(context, recovery, step)) {
+    for (const count of context.scripts.pilot.nodes.length > 1 ? RIVAL_COUNTS : [1]) {
+      const found = await raceWith(context, recovery, step, Array(count).fill(operation));
+      races.push(...found);
+      if (found.length > 0) break;
+    }
+  }
+  if (races.length === 0)
+    context.omissions.push(
+      `A race at ${step.label} in the recovery of ${recovery.crash.operation}: nothing else used its data while it was held.`,
+    );
+  return races;
+}
+
+/** Returns the operations that use the step's data. The request in which it has occurred may do so only during a recovery. */
+function listRivalOperations({ scripts, model }: RecoveryContext, { crash }: Recovery, step: WireStep): string[] {
+  const { updates } = listScriptedOperations(scripts);
+  const conflicting = listConflictingSteps(model.found, [step]).map(({ operation }) => operation);
+  const own = step.afterReplyMs < 0 ? step.operation : crash.operation;
+  const names = new Set([own, ...conflicting.filter((name) => updates.includes(name))]);
+  return [...names].filter((name) => !scripts.setup.serialOperations?.includes(name));
+}
+
+/** `rivals` are the operations that are requested when the hold has begun. Returns nothing if nobody meets the held step. */
+async function raceWith(
+  context: RecoveryContext,
+  recovery: Recovery,
+  step: WireStep,
+  rivals: string[],
+): Promise<HeldRace[]> {
+  const { title, faults } = recovery.trace.script;
+  const when = step.toTrigger();
+  const { backgroundHold, connecting } = serviceWaitsOf();
+  const rest = listLaterSteps(step, recovery.trace.steps).filter(({ lagMs }) => lagMs < step.lagMs + WORK_MS);
+  const restNs = (rest.at(-1)?.time ?? step.time) - step.time;
+  // After its first write, the member may own a lease. A hold that outlasted the lease would no longer be a race.
+  const briefHold = Math.min(backgroundHold, 4 * restNs + 2 * connecting);
+  const limit = step === recovery.steps.find(isEffectiveWrite) ? backgroundHold : briefHold;
+  const held: FaultedScript = {
+    title: `${title}, then ${actorOf(step)} is held at ${step.label}`,
+    entries: scriptRivals(context, recovery, step, rivals),
+    faults: [...faults, { when, hold: formatScenarioDuration(limit) }],
+  };
+  const trace = await context.tracer.trace(held);
+  const again = trace?.steps.find(
+    (one) =>
+      one.exchange.from === step.exchange.from && one.label === step.label && isDeepStrictEqual(one.toTrigger(), when),
+  );
+  if (trace === undefined || again === undefined) return [];
+  return listHandovers(again, trace.steps).map(({ after, before }, i, all) => {
+    const { replied, arrival } = after.exchange;
+    const release = { when, hold: formatScenarioDuration(Math.min(limit, (replied ?? arrival!) - again.time)) };
+    const next = before && { when: before.toTrigger(), hold: formatScenarioDuration(briefHold), optional: true };
+    const ordinal = all.slice(0, i + 1).filter((one) => one.before?.label === before?.label).length;
+    const place = before ? `reaches ${formatStepLabel(before.label, ordinal)}` : 'has written';
+    const rival = rivals[0] ?? actorOf(after);
+    return {
+      name: `recovery hold ${step.label} until ${rival} ${place} after ${recovery.crash.name}`,
+      title: `${held.title} until ${rival} ${place}`,
+      entries: held.entries,
+      faults: [...faults, release, ...(next ? [next] : [])],
+    };
+  });
+}
+
+/** Cuts the script after the last request before the step. The rivals are timed from that request, and have clients of their own. */
+function scriptRivals(context: RecoveryContext, recovery: Recovery, step: WireStep, rivals: string[]): object[] {
+  const { scripts } = context;
+  const { script, requests } = recovery.trace;
+  const { index, time } = requests.findLast((one) => one.time <= step.time)!;
+  const members = chooseMembers(scripts);
+  const others = members.filter((name) => name !== actorOf(step));
+  const after = toDuration(Math.ceil((step.time - time) / 1e6) + 1);
+  const { request } = recovery.crash.script.writer!;
+  const further = rivals.map((name, i) => ({
+    ...request(name, others[i % others.length] ?? members[0], `c${scripts.pilot.nodes.length + i + 1}`),
+    after,
+  }));
+  const last = further.length > 0 ? { together: [script.entries[index], ...further] } : script.entries[index];
+  return [
+    ...script.entries.slice(0, index),
+    last,
+    ...scriptEnd(context, recovery, further.length > 0 ? undefined : step),
+  ];
+}
+
+/** Outlasts late work and the lease of a job. The first entry is the last wait of any script. */
+export function scriptLongWait({ model }: RecoveryContext): object[] {
+  const leaseWaitMs = model.leaseWaitMs - parseDuration(model.waits.last)! / 1e6;
+  return [
+    { wait: model.waits.last },
+    ...(model.leaseMs > 0 && leaseWaitMs > 0 ? [{ wait: toDuration(leaseWaitMs) }] : []),
+  ];
+}
+
+/**
+ * Ends a script that was cut after a request. It waits for the `step` that follows that request, and then for another recovery, which may
+ * need a request.
+ */
+export function scriptEnd(context: RecoveryContext, { crash }: Recovery, step: WireStep | undefined): object[] {
+  const untilStep = step !== undefined && step.afterReplyMs >= 0 ? [{ wait: toDuration(Math.ceil(step.lagMs)) }] : [];
+  const [first] = chooseMembers(context.scripts);
+  return [
+    ...untilStep,
+    ...scriptLongWait(context),
+    ...crash.script.probe!(first),
+    { wait: context.model.waits.between },
+  ];
+}
