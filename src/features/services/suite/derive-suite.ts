@@ -159,7 +159,7 @@ async function scriptForRules(
   const recoveries = model && (await disturbRecoveries(inputs, scripts, model, inputs.isBrief ? undefined : trace));
   const operations = Math.min(CONCURRENT_LOAD.maxOperations, profile.shape.contentionOperations ?? Infinity);
   return {
-    ...(stepFaults && { steps: stepFaults.steps + recoveries!.steps }),
+    ...(stepFaults && { steps: stepFaults.steps }),
     whyUnknown: overlap?.whyUnknown,
     scenarios: [
       ...[...serial, ...races].map(({ name, title, entries }) =>

@@ -41,14 +41,13 @@ export async function disturbRecoveries(
   scripts: ScriptInputs,
   model: ServiceModel,
   trace: ScriptTracer | undefined,
-): Promise<Required<Pick<DerivedSuite, 'scenarios' | 'steps' | 'omissions'>>> {
+): Promise<Pick<DerivedSuite, 'scenarios' | 'omissions'>> {
   const crashes = listInterruptingCrashes(inputs, model);
-  if (crashes.length === 0) return { scenarios: [], steps: 0, omissions: [] };
+  if (crashes.length === 0) return { scenarios: [], omissions: [] };
   if (model.idle.isRealTime || trace === undefined) {
     const need = model.idle.isRealTime ? '--sim' : 'the whole suite';
     return {
       scenarios: [],
-      steps: 0,
       omissions: [`Races and faults during the recovery from a crash: that needs ${need}.`],
     };
   }
@@ -61,9 +60,9 @@ export async function disturbRecoveries(
   const context: RecoveryContext = { inputs, scripts, model, tracer, omissions: [] };
   const found = (await traceRecoveries(context, crashes)).flatMap((recovery) => listStepsOf(context, recovery));
   const selected = selectStepFaults(inputs, { ...model, found });
-  const { total, chosen, omissions } = chooseSteps(selected.allowed, inputs.maxSteps);
+  const { chosen, omissions } = chooseSteps(selected.allowed, inputs.maxSteps);
   const secondFaults = chosen.flatMap((step) =>
-    step.faults.map((fault) => ({ ...toScenario(scriptSecondFault(context, step, fault)), step: step.id })),
+    step.faults.map((fault) => toScenario(scriptSecondFault(context, step, fault))),
   );
   const races: (HeldRace & { position: number })[] = [];
   // A write can be held whichever faults the system tolerates.
@@ -76,7 +75,6 @@ export async function disturbRecoveries(
   const holds = limitHolds(races, inputs.maxSteps);
   return {
     scenarios: [...secondFaults, ...holds.chosen.map(toScenario)],
-    steps: total,
     omissions: [...new Set([...context.omissions, ...omissions, ...raced.omissions, ...holds.omissions])],
   };
 }

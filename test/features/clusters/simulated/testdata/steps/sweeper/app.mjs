@@ -5,7 +5,10 @@ import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import Redis from 'ioredis';
 
-const redis = new Redis(process.env.REDIS_URL, { autoResendUnfulfilledCommands: false, commandTimeout: 3000 }).on('error', () => {});
+const redis = new Redis(process.env.REDIS_URL, { autoResendUnfulfilledCommands: false, commandTimeout: 3000 }).on(
+  'error',
+  () => {},
+);
 const END_RESERVATION = "if redis.call('HDEL', KEYS[1], ARGV[1]) == 1 then return redis.call('INCR', KEYS[2]) end";
 
 async function handle({ type, id }) {
@@ -13,7 +16,11 @@ async function handle({ type, id }) {
     const [taken, returned, sold] = (await redis.mget('taken', 'returned', 'sold')).map(Number);
     return { taken, returned, sold };
   }
-  await redis.multi().incr('taken').hset('reserved', id, Date.now() + 5000).exec();
+  await redis
+    .multi()
+    .incr('taken')
+    .hset('reserved', id, Date.now() + 5000)
+    .exec();
   return { sold: (await redis.eval(END_RESERVATION, 2, 'reserved', 'sold', id)) !== null };
 }
 
@@ -24,7 +31,8 @@ async function returnTicket(id) {
 }
 
 async function sweep() {
-  for (const [id, expiry] of Object.entries(await redis.hgetall('reserved'))) if (expiry < Date.now()) await returnTicket(id);
+  for (const [id, expiry] of Object.entries(await redis.hgetall('reserved')))
+    if (expiry < Date.now()) await returnTicket(id);
 }
 
 createServer((request, response) =>
