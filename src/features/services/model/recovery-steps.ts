@@ -63,7 +63,8 @@ export function findRecoverySteps(steps: readonly WireStep[], knownShapes: Reado
     /** For each member, its steps since a new exchange. */
     const recovering = new Map<string | undefined, Map<string, WireStep>>();
     for (const step of ofRequest.filter((one) => usesStore(one) || takesJob(one))) {
-      const [actor, shape] = [actorOf(step), shapeOf(step.exchange)];
+      const actor = actorOf(step);
+      const shape = shapeOf(step.exchange);
       if (!recovering.has(actor) && knownShapes.has(shape)) continue;
       const pending = getOrCreate(recovering, actor, () => new Map()).set(shape, step);
       if (!isLastingWrite(step)) continue;
