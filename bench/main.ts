@@ -31,6 +31,7 @@ import { benchStores } from './stores.js';
 import { benchTransactions, type TransactionBenchOptions } from './transactions.js';
 import { rerunAsSubreaper } from './tree-cpu.js';
 import { benchWaiting, type WaitingOptions } from './waiting.js';
+import { benchWatching } from './watching.js';
 
 /** The command-line options. Each benchmark uses only those that apply to it. */
 type Options = TransactionBenchOptions &
@@ -71,6 +72,7 @@ const BENCHES: Readonly<Record<string, (options: Options) => Promise<void>>> = {
   stores: ({ only }) => benchStores(only),
   transactions: benchTransactions,
   waiting: benchWaiting,
+  watching: ({ rounds }) => benchWatching(rounds),
 };
 
 /** A search that ends kills its workers, whose programs become orphans. These benchmarks must count their CPU time too. */

@@ -17,12 +17,20 @@ export interface CommandExtension<Flags = never> {
 
 export const COMMAND_EXTENSIONS: Readonly<Record<string, CommandExtension>> = {};
 
-/** Adds the flags of the command's extensions, and sets its action. `usual` runs unless one of them applies. */
+/** Returns the exit code. */
+export type CommandAction<Flags> = (
+  args: readonly string[],
+  flags: Flags,
+  console: CliConsole,
+) => number | Promise<number>;
+
+/** Adds the flags of the command's extensions, and sets its action. `usual` runs unless one of them applies. `wrap` surrounds either. */
 export function setExtensibleAction<Flags>(
   command: Command,
   console: CliConsole,
   finish: (code: number) => void,
-  usual: (args: readonly string[], flags: Flags, console: CliConsole) => number | Promise<number>,
+  usual: CommandAction<Flags>,
+  wrap: (command: Command, action: CommandAction<never>) => CommandAction<never> = (_, action) => action,
 ): void {
   const extensions = Object.values(COMMAND_EXTENSIONS).filter((one) => one.command === command.name());
   for (const extension of extensions) extension.addFlags(command);
@@ -31,7 +39,7 @@ export function setExtensibleAction<Flags>(
     const flags = command.opts() as never;
     const [chosen, other] = extensions.filter((one) => one.applies(flags, args));
     if (other !== undefined) throw new UsageError(`${other.name} cannot be combined with ${chosen.name}.`);
-    finish(await (chosen?.run ?? usual)(args, flags, console));
+    finish(await wrap(command, chosen?.run ?? usual)(args, flags, console));
   });
 }
 

@@ -22,7 +22,7 @@ import {
   updateBaseline,
 } from './baseline/apply-baseline.js';
 import { chooseRunToFix } from './conclusion.js';
-import type { ConformanceResults } from './conform-hooks.js';
+import type { SuiteVerdict } from './conform-hooks.js';
 import type { PlannedSuite } from './plan-suite.js';
 import { isInconclusive } from './report/conformance-run.js';
 import type { FinishedSuite } from './run-suite.js';
@@ -36,20 +36,6 @@ export interface TestedSuite extends FinishedSuite {
   lacking: Obligation[];
   /** Whether a finding has a scenario file already. */
   hasKeptFile: boolean;
-}
-
-export interface SuiteVerdict {
-  code: number;
-  /** The results of the runs, with `suiteReport` and `isExcused` added. */
-  results: ConformanceResults;
-  /** The lines that say what the baseline excuses, or whether it was written. */
-  baselineNotes: string;
-  /** The lines that the baseline lacks. */
-  newGaps: string[];
-  /** The text that says what to fix next, if that is not a run of the suite. */
-  advice: string | undefined;
-  /** What to fix next: a run, or else an explanation. */
-  toFix: Report | string | undefined;
 }
 
 /** Writes the baseline file if that is requested. `program` begins the commands that reports suggest. */

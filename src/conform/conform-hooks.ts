@@ -4,7 +4,6 @@ import type { History } from '../history/history.js';
 import type { ExcuseTest, SkippedSuite } from '../report/ci/junit.js';
 import type { Report } from '../report/report.js';
 import type { TextLayout } from '../report/terminal/layout.js';
-import type { SuiteVerdict } from './conclude-suite.js';
 import type { ConformanceRun } from './report/conformance-run.js';
 import type { ConformanceSummary, SummaryAdditions } from './report/summary.js';
 import type { MachineCheck } from './simulation-guard.js';
@@ -31,6 +30,20 @@ export interface ConformHooks {
   onSummary?(verdict: SuiteVerdict): void;
   /** Receives the verbose conclusion before shrinking, which takes long and may be interrupted. */
   onConclusion?(text: string): void;
+}
+
+export interface SuiteVerdict {
+  code: number;
+  /** The results of the runs, with `suiteReport` and `isExcused` added. */
+  results: ConformanceResults;
+  /** The lines that say what the baseline excuses, or whether it was written. */
+  baselineNotes: string;
+  /** The lines that the baseline lacks. */
+  newGaps: string[];
+  /** The text that says what to fix next, if that is not a run of the suite. */
+  advice: string | undefined;
+  /** What to fix next: a run, or else an explanation. */
+  toFix: Report | string | undefined;
 }
 
 export interface ConformanceResults {

@@ -18,7 +18,7 @@ import { withAllCores } from '../support/shared-core.js';
 import { type Baseline, readBaseline } from './baseline/baseline-file.js';
 import { planRequirements } from './plan-requirements.js';
 import type { ConformancePlan, SkipReason } from './report/summary.js';
-import { openConformanceScenarios, selectScenarios, testsDetails } from './select-scenarios.js';
+import { openConformanceScenarios, selectScenarios, testsDetails, whyUnwanted } from './select-scenarios.js';
 
 export interface PlannedSuite {
   plan: ConformancePlan;
@@ -124,7 +124,7 @@ export function planSuite(
   return {
     plan,
     unselected: [
-      ...unselected.map((name) => ({ name, reason: 'only' as const })),
+      ...unselected.map((name) => ({ name, reason: whyUnwanted(request) })),
       ...unobserved.map(({ title, reason }) => ({ name: title, reason })),
     ],
     defaultJobs: host === 'sim' ? withAllCores(availableParallelism) : 1,

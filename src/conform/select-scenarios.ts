@@ -80,7 +80,7 @@ function hasUndecidableChecks(scenario: Scenario, bankChecks: readonly string[])
 export function selectScenarios(
   system: string,
   candidates: readonly Scenario[],
-  options: HostFlags & Pick<RunRequest, 'first' | 'only'>,
+  options: HostFlags & Pick<RunRequest, 'first' | 'only' | 'lastFailed'>,
   env: AppContext['env'],
   derived: readonly Scenario[] = [],
   unsharedTitles: readonly string[] = [],
@@ -92,12 +92,15 @@ export function selectScenarios(
   const all = [...references, ...derived];
   const { only = [] } = options;
   const isSelectedBy = createSelector(all);
-  for (const text of only)
+  for (const text of options.lastFailed ? [] : only)
     ensureMatches(text, all, isSelectedBy, unsharedTitles, (scenario) => whyUnsupported(scenario, options, env));
-  const isWanted = (scenario: Scenario) => only.length === 0 || only.some((text) => isSelectedBy(scenario, text));
+  const runnable = () => all.filter((scenario) => whyUnsupported(scenario, options, env) === undefined);
+  const failed = options.lastFailed && findLastFailed(runnable(), only);
+  const isWanted = (scenario: Scenario) =>
+    failed?.includes(scenario) ?? (only.length === 0 || only.some((text) => isSelectedBy(scenario, text)));
   const selected: Scenario[] = [];
   function whyLeftOut(scenario: Scenario): SkipReason | undefined {
-    if (!isWanted(scenario)) return 'only';
+    if (!isWanted(scenario)) return whyUnwanted(options);
     return selected.length < maxCount ? undefined : 'first';
   }
   const scenarios = all.map((reference): ConformanceScenario => {
@@ -110,6 +113,17 @@ export function selectScenarios(
   if (selected.length === 0)
     throw new UsageError(`found no reference scenario of ${system} that can run here, so nothing would be tested.`);
   return { selected, scenarios, unselected: all.filter((scenario) => !isWanted(scenario)).map(({ name }) => name) };
+}
+
+/** Names the option that leaves out the scenarios which `only` does not select. */
+export function whyUnwanted({ lastFailed }: Pick<RunRequest, 'lastFailed'>): SkipReason {
+  return lastFailed ? 'last-failed' : 'only';
+}
+
+/** A suite needs a scenario, so the first one runs if only the search has failed, or what failed is gone. */
+function findLastFailed(scenarios: readonly Scenario[], names: readonly string[]): Scenario[] {
+  const failed = scenarios.filter(({ file, name }) => names.includes(scenarioNameOf(file)) || names.includes(name));
+  return failed.length > 0 ? failed : scenarios.slice(0, 1);
 }
 
 type Selector = (scenario: Scenario, text: string) => boolean;

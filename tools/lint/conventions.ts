@@ -205,7 +205,9 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'hdr-histogram-js': ['src/features/bench/report/tally.ts'],
   'iced-x86': ['src/features/simulators/native/code/instructions.ts'],
   jiti: ['src/support/typescript/user-modules.ts'],
+  chokidar: ['src/cli/watch/file-watcher.ts'],
   'js-yaml': [
+    'src/cli/watch/watched-files.ts',
     'src/features/services/compose',
     'src/scenario',
     'bench/comparing/kinds.ts',

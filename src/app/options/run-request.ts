@@ -30,6 +30,8 @@ export interface RunRequest extends Omit<ParsedOptions, 'checkers'> {
   flags: OptionFlags;
   /** Set if even a run that passes gets a page, which shows its traffic. */
   hasPage?: boolean;
+  /** Set by `conform --last-failed`. `only` then has the exact names or titles of scenarios, which may no longer exist. */
+  lastFailed?: { searchSeed: number | undefined };
 }
 
 /** What a run must show in order to pass, regardless of its scenario. */

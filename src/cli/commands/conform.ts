@@ -1,11 +1,14 @@
 import { dirname, relative } from 'node:path';
 import type { AppContext } from '../../app/context.js';
 import { EXIT, outcomeOfExitCode } from '../../app/exit-code.js';
+import { type FailureRecord, NO_LAST_FAILURE } from '../../app/last-failed.js';
 import { listOptionsAddedTo, PROGRAM_OPTIONS } from '../../app/options/option-table.js';
 import { parseRunRequest, type RunRequest } from '../../app/options/run-request.js';
 import { writeOutputFile } from '../../app/reports/output-paths.js';
+import { UsageError } from '../../app/usage-error.js';
 import { formatConformanceResults } from '../../conform/conclusion.js';
 import type { ConformHooks } from '../../conform/conform-hooks.js';
+import { openSuiteRecord, recordSuiteFailures, requestLastFailed } from '../../conform/last-failed-suite.js';
 import { conformanceScopeOf, DEFAULT_SIMULATED_SEEDS } from '../../conform/plan-suite.js';
 import { renderBadge } from '../../conform/report/badge.js';
 import { formatBriefConclusion } from '../../conform/report/brief-failure.js';
@@ -15,13 +18,14 @@ import { MAX_CONFORMANCE_SEARCH_SEEDS } from '../../conform/suite-search.js';
 import { testConformance } from '../../conform/test-conformance.js';
 import type { Report } from '../../report/report.js';
 import type { AddCommand } from '../command.js';
-import { setExtensibleAction } from '../command-extension.js';
+import { type CommandAction, setExtensibleAction } from '../command-extension.js';
 import { type CliConsole, contextOf } from '../console.js';
 import { addOptions, addRequirementFlags, declareOption } from '../flags/option-flags.js';
 import { createBriefLinePrinter, createRunLinePrinter } from '../output/conformance-lines.js';
 import { addReportFlags, HTML_OPTION, openReports, type ReportFlags } from '../output/report-files.js';
+import { addWatchFlags, type WatchFlags, withWatchMode } from '../watch/watch-flags.js';
 
-export interface ConformFlags extends ReportFlags {
+export interface ConformFlags extends ReportFlags, WatchFlags {
   sim?: boolean;
   jobs?: string;
   badge?: string;
@@ -82,9 +86,9 @@ export const addConformCommand: AddCommand = (program, console, finish) => {
   ])
     .option(...HTML_OPTION)
     .option('--badge <file>', 'write an SVG badge with the number of scenarios that passed');
-  setExtensibleAction(command, console, finish, ([system], flags: ConformFlags) =>
-    printConformance(system, flags, console),
-  );
+  addWatchFlags(command);
+  const usual: CommandAction<ConformFlags> = ([system], flags, console) => printConformance(system, flags, console);
+  setExtensibleAction(command, console, finish, usual, withWatchMode);
   addReportFlags(addRequirementFlags(command)).addHelpText('after', HELP);
 };
 
@@ -97,6 +101,7 @@ Examples for a service:
 
 Examples for a node:
   touchstone conform mutex-ledger --node "python3 my_node.py" --sim
+  touchstone conform mutex-ledger --node "python3 my_node.py" --sim --watch
   touchstone conform paxos-bank --node "node my_node.js" --sim --seeds 50 --fail-fast
   touchstone conform paxos-bank --node "python3 my_node.py" --sim --seeds 200 --workers nats://10.0.0.5:4222
   touchstone conform mutex-ledger --node "python3 my_node.py" --first 3
@@ -127,14 +132,55 @@ Exit codes: 0 everything passed or all failures are in the baseline, 1 a scenari
 With --dry-run, the exit code is 0 if every update had an effect, and 3 if not.
 `;
 
-/** Performs `conform`, and returns the exit code. `distribute` moves its runs to other machines. */
+/** Moves the runs to other machines. */
+type Distribute = (request: RunRequest, context: AppContext) => ConformHooks['distribute'];
+
+/** Performs `conform`, and returns the exit code. */
 export async function printConformance(
   system: string,
   flags: ConformFlags,
   console: CliConsole,
-  distribute?: (request: RunRequest, context: AppContext) => ConformHooks['distribute'],
+  distribute?: Distribute,
 ): Promise<number> {
   const request = await parseRunRequest(flags);
+  const perform = (request: RunRequest, flags: ConformFlags, record: FailureRecord) =>
+    printSuite(system, request, flags, record, console, distribute);
+  const record = openSuiteRecord(system, request);
+  if (record.failures.length === 0) {
+    if (flags.lastFailed) console.err(`${NO_LAST_FAILURE}\n`);
+    return perform(request, flags, record);
+  }
+  const rerun = requestLastFailed(request, record.failures);
+  if (flags.lastFailed) return perform(rerun, flags, record);
+  if (flags.watchRound === undefined) return perform(request, flags, record);
+
+  // This gives the first answer as soon as possible. Only the whole suite writes files, and reports a usage error.
+  const quick = { ...rerun, failFast: true, shrink: false, saveFailures: undefined };
+  const textConsole = flags.json ? { ...console, out: console.err } : console;
+  console.err('First, what failed last time:\n');
+  const code = await printSuite(
+    system,
+    quick,
+    { verbose: flags.verbose === true },
+    record,
+    textConsole,
+    distribute,
+  ).catch((error) => {
+    if (!(error instanceof UsageError)) throw error;
+  });
+  if (code === EXIT.interrupted) return code;
+  console.err('\nNow the whole suite:\n');
+  return perform(request, flags, openSuiteRecord(system, request));
+}
+
+async function printSuite(
+  system: string,
+  request: RunRequest,
+  flags: ConformFlags,
+  record: FailureRecord,
+  console: CliConsole,
+  distribute: Distribute | undefined,
+): Promise<number> {
   const context = contextOf(console);
   const reports = openReports(flags, console);
   const { print, layout } = reports;
@@ -159,6 +205,7 @@ export async function printConformance(
     // The files are written before shrinking, which the user may interrupt. Only the JSON document waits for it.
     onSummary({ results, code, toFix: next }) {
       const { summary, skipped, unselected, plannedRuns, search, suiteReport, isExcused, additions } = results;
+      recordSuiteFailures(record, request, results);
       lines.flush();
       print(isVerbose ? `\n${formatConformanceResults(results, layout)}\n` : formatBriefVerdict(results, code, layout));
       const subject = `${summary.system}, ${summary.scenarios.started} of ${summary.scenarios.total} scenarios`;

@@ -2,8 +2,9 @@ import { Option } from 'commander';
 import { EXTERNAL_OPTIONS, PROGRAM_OPTIONS } from '../../app/options/option-table.js';
 import { parseRunRequest } from '../../app/options/run-request.js';
 import { buildUnreadableReport } from '../../app/reports/unreadable-report.js';
-import { executeRuns } from '../../app/run/execute-runs.js';
+import { executeRuns, type FinishedRun } from '../../app/run/execute-runs.js';
 import { ensureSingleExternalRun } from '../../app/run/external-choice.js';
+import { planRerun } from '../../app/run/last-failed-runs.js';
 import { openScenarios, type PlannedRun, planRuns } from '../../app/run/plan-runs.js';
 import { resolveScenarioFiles } from '../../app/scenario-files.js';
 import { resolveSystemFlag } from '../../app/system-argument.js';
@@ -17,6 +18,7 @@ import { contextOf } from '../console.js';
 import { addOptions, addRequirementFlags, declareOption } from '../flags/option-flags.js';
 import { addReportFlags, HTML_OPTION, openReports, type ReportFlags } from '../output/report-files.js';
 import { createRunPrinter } from '../output/run-results.js';
+import { addWatchFlags, type WatchFlags, withWatchMode } from '../watch/watch-flags.js';
 
 /** `touchstone run`. */
 export const addRunCommand: AddCommand = (program, console, finish) => {
@@ -44,8 +46,9 @@ export const addRunCommand: AddCommand = (program, console, finish) => {
     ),
     ...EXTERNAL_OPTIONS,
   ]);
+  addWatchFlags(command);
   addReportFlags(addRequirementFlags(command)).addHelpText('after', HELP);
-  setExtensibleAction(command, console, finish, runScenarioFiles);
+  setExtensibleAction(command, console, finish, runScenarioFiles, withWatchMode);
 };
 
 const HELP = `
@@ -55,6 +58,8 @@ Examples:
   touchstone run my-scenario.yaml --node "python3 my_node.py" --nats server
   touchstone run my-scenario.yaml --node ./my_node --black-box --min-ok 90%
   touchstone run shard-bank/reference-payments --client "python3 my_client.py"
+  touchstone run my-scenario.yaml --node "python3 my_node.py" --sim --watch
+  touchstone run tests --sim --last-failed
   touchstone run my-scenario.yaml --sim --seed 42 --json
   touchstone run my-scenario.yaml --sim --mutant stale-replies
   touchstone run my-scenario.yaml --sim --config items=1000
@@ -80,9 +85,11 @@ Exit codes: 0 as expected, 1 not as expected, 2 bad usage or scenario, 3 undecid
 /** Runs scenario files, prints their reports and returns the exit code. */
 export async function runScenarioFiles(
   files: readonly string[],
-  flags: ReportFlags,
+  flags: ReportFlags & WatchFlags,
   console: CliConsole,
 ): Promise<number> {
+  if (files.length === 0 && flags.lastFailed)
+    throw new UsageError('--last-failed selects among the scenarios that you name. Repeat the last command with it.');
   if (files.length === 0)
     throw new UsageError('run needs at least one scenario. Use "touchstone list scenarios" to see the bundled ones.');
   const request = await parseRunRequest(flags);
@@ -101,9 +108,17 @@ export async function runScenarioFiles(
     if (error instanceof ScenarioError) reportInvalidScenarios(error, flags, console);
     throw error;
   }
-  const hasPage = flags.html !== undefined && planned.length === 1;
-  const { onRun, finish } = createRunPrinter(planned, reports, console);
-  return finish(await executeRuns(planned, request.jobs ?? 1, { ...request, hasPage }, contextOf(console), { onRun }));
+  const order = flags.lastFailed ? 'only' : flags.watchRound ? 'first' : 'as planned';
+  const { runs, unselected, record } = planRerun(planned, request, order, contextOf(console));
+  const hasPage = flags.html !== undefined && runs.length === 1;
+  const printer = createRunPrinter(runs, reports, console, unselected);
+  const onRun = (run: FinishedRun): void => {
+    record.add(run);
+    printer.onRun(run);
+  };
+  const end = await executeRuns(runs, request.jobs ?? 1, { ...request, hasPage }, contextOf(console), { onRun });
+  record.save();
+  return printer.finish(end);
 }
 
 /** Lists each scenario file that has errors in the requested tables. There is no history for an HTML report to show. */

@@ -2,6 +2,7 @@ import { EXIT } from '../../app/exit-code.js';
 import type { FinishedRun, RunObserver } from '../../app/run/execute-runs.js';
 import type { PlannedRun } from '../../app/run/plan-runs.js';
 import { withFinalState } from '../../app/run/run-report.js';
+import type { SkippedSuite } from '../../report/ci/junit.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
 import { type Report, reportTitle } from '../../report/report.js';
@@ -26,6 +27,7 @@ export function createRunPrinter(
   planned: readonly PlannedRun[],
   reports: CommandReports,
   console: CliConsole,
+  unselected: readonly SkippedSuite[] = [],
 ): RunPrinter {
   const { print, layout, codes } = reports;
   const isSeveral = planned.length > 1;
@@ -51,8 +53,12 @@ export function createRunPrinter(
   return {
     onRun,
     finish({ interrupted }) {
-      const code = reports.finish({ html: { isOverview: isSeveral } });
+      const code = reports.finish({ unselected, html: { isOverview: isSeveral } });
       if (isSeveral) print(`\n${formatSummary(codes, planned.length)}\n`);
+      if (unselected.length > 0)
+        print(
+          `\n${layout.palette.warning('PARTIAL')}  ${pluralize(unselected.length, 'scenario')} ${unselected[0].why}.\n`,
+        );
       return interrupted ? EXIT.interrupted : code;
     },
   };

@@ -193,7 +193,7 @@ export function updateBaseline(
 
 /** Whether the user has asked for only a part of the suite. */
 export function isSelection({ notRun }: Pick<ConformanceSummary, 'notRun'>): boolean {
-  return notRun.some(({ reason }) => ['first', 'only', 'for'].includes(reason));
+  return notRun.some(({ reason }) => ['first', 'only', 'last-failed', 'for'].includes(reason));
 }
 
 const INTERRUPT: Obstacle = { why: 'the test was interrupted', code: EXIT.interrupted };

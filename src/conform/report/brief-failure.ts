@@ -13,9 +13,8 @@ import { abridgeLines, formatCutLine, type TextLayout, wrapOnTerminal } from '..
 import { describeFirstFailure } from '../../report/terminal/terminal-report.js';
 import { splitMessageLines } from '../../support/plain-text.js';
 import { pluralize } from '../../support/pluralize.js';
-import type { SuiteVerdict } from '../conclude-suite.js';
 import { chooseRequirementToQuote, nameScenarioOf, quoteRequirementOf } from '../conclusion.js';
-import type { ConformanceResults } from '../conform-hooks.js';
+import type { ConformanceResults, SuiteVerdict } from '../conform-hooks.js';
 import type { FollowUpResult, SmallestFailure } from '../suite.js';
 import type { FurtherCause } from './summary.js';
 

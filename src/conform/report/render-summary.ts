@@ -104,6 +104,7 @@ export const SKIP_REASONS: Readonly<Record<SkipReason, string>> = {
   workers: 'not run because the workers did not finish the job',
   first: 'not run because of --first',
   only: 'not run because of --only',
+  'last-failed': 'not run because of --last-failed',
   for: 'not run because of --for',
   'untolerated-fault': 'with a fault that the system does not tolerate',
   'unsupported-fault': 'with a fault that this broker does not support',

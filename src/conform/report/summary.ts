@@ -12,6 +12,7 @@ import { isNotExercised } from './table.js';
 export type SkipReason =
   | 'first'
   | 'only'
+  | 'last-failed'
   | 'for'
   | 'fail-fast'
   | 'interrupted'

@@ -263,6 +263,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   ['run explore', 'setting', '--program-output --patterns --program-timeout'],
   ['run shell bench', 'setting', '--listen --join-timeout'],
   ['run replay', 'setting', '--pcap'],
+  ['run conform', 'setting', '--watch --watch-round --last-failed'],
   ['run shell conform explore bench', 'setting', '--mutant'],
   ['shell explore bench', 'setting', '--nodes'],
   ['conform explore', 'setting', '--fail-fast --no-shrink --shrink-timeout --workers --wait-for-workers'],

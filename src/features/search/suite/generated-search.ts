@@ -4,6 +4,7 @@ import { PROGRAM_OPTIONS } from '../../../app/options/option-table.js';
 import { formatOptions, type OptionFlags, pickFlags, type RunRequest } from '../../../app/options/run-request.js';
 import { resolveSystemArgument } from '../../../app/system-argument.js';
 import { UsageError } from '../../../app/usage-error.js';
+import { isSelection } from '../../../conform/baseline/apply-baseline.js';
 import type { ConformanceSummary } from '../../../conform/report/summary.js';
 import { MAX_CONFORMANCE_SEARCH_SEEDS } from '../../../conform/suite-search.js';
 import type { History } from '../../../history/history.js';
@@ -43,17 +44,25 @@ const MEMBER_SEARCH_SEEDS_PER_SEED = 4;
 /** Runs a short generated search, always on the same seeds, so that its result changes only if the node does. */
 export async function searchAfterScenarios(
   nameOrPath: string,
-  { seeds: seedsPerScenario, derived }: ConformanceSummary,
+  { seeds: seedsPerScenario, derived, notRun }: ConformanceSummary,
   request: RunRequest,
   context: AppContext,
   onSaved: (report: Report, history: History | undefined) => void,
 ): Promise<ConformanceSearch> {
   const { out, jobs, node, transport, simulator, mix, client, blackBox, config, mutant } = request;
   const wanted = derived ? MEMBER_SEARCH_SEEDS_PER_SEED * derived.seeds : SEARCH_SEEDS_PER_SEED * seedsPerScenario;
-  const seeds = Math.min(MAX_CONFORMANCE_SEARCH_SEEDS, wanted);
+  const failedSeed = isSelection({ notRun }) ? request.lastFailed?.searchSeed : undefined;
+  const seeds = failedSeed === undefined ? Math.min(MAX_CONFORMANCE_SEARCH_SEEDS, wanted) : 1;
   const search: RunRequest = {
     ...{ out, jobs, node, transport, simulator, mix, client, blackBox, config, mutant },
-    ...{ sim: true, firstSeed: 1, seeds, shrink: false, checkers: [], flags: searchFlagsOf(nameOrPath, request) },
+    ...{
+      sim: true,
+      firstSeed: failedSeed ?? 1,
+      seeds,
+      shrink: false,
+      checkers: [],
+      flags: searchFlagsOf(nameOrPath, request),
+    },
     // A known failure on an early seed must not hide a new one.
     failFast: request.baseline === undefined,
   };

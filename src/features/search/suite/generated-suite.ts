@@ -3,6 +3,7 @@
 import type { ConformResult } from '../../../api/conform.js';
 import { EXIT } from '../../../app/exit-code.js';
 import type { RunRequest } from '../../../app/options/run-request.js';
+import { isSelection } from '../../../conform/baseline/apply-baseline.js';
 import { exitCodeOfRuns, type TestedSuite } from '../../../conform/conclude-suite.js';
 import type { ConformanceTest, FollowUpResult, SmallestFailure, SuiteStages } from '../../../conform/suite.js';
 import { PLAIN_LAYOUT, type TextLayout } from '../../../report/terminal/layout.js';
@@ -85,8 +86,12 @@ function canSearch({ suite, guard }: TestedSuite, { system }: ConformanceTest): 
 function isSearchDue(tested: TestedSuite, test: ConformanceTest): boolean {
   const { request, results } = tested;
   // These options ask to spare this machine.
-  const optionsAgainstSearch = [request.first, request.for, request.only?.[0], test.hooks.distribute];
-  const isWanted = optionsAgainstSearch.every((option) => option === undefined);
+  const optionsAgainstSearch = [request.first, request.for, test.hooks.distribute];
+  // A rerun that happens to include every scenario is a whole suite.
+  const isSelected = request.lastFailed
+    ? request.lastFailed.searchSeed !== undefined || !isSelection(results.summary)
+    : !request.only?.length;
+  const isWanted = isSelected && optionsAgainstSearch.every((option) => option === undefined);
   const worstRunCode = exitCodeOfRuns(tested);
   // A node that passes nothing, such as a skeleton, would only leave a hundred more runs undecided.
   const hasPass = results.runs.some(({ report }) => report.asExpected);

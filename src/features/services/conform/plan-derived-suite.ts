@@ -4,6 +4,7 @@ import type { AppContext } from '../../../app/context.js';
 import type { RunRequest } from '../../../app/options/run-request.js';
 import type { System } from '../../../banks/system/system.js';
 import { type Derivation, type PlannedSuite, planSuite, readSuiteFiles } from '../../../conform/plan-suite.js';
+import { whyUnwanted } from '../../../conform/select-scenarios.js';
 import { scenarioNameOf } from '../../../report/report.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { trialsOf } from '../definition/trials.js';
@@ -34,13 +35,13 @@ export async function planDerivedSuite(
     files.written.length > 0 ||
     isOnWorkers ||
     (request.seeds ?? 1) > 1 ||
-    [request.baseline, request.first, request.only?.[0]].some((one) => one !== undefined);
+    [request.baseline, request.first, request.only?.[0], request.lastFailed].some((one) => one !== undefined);
   const runFirstRaces = needsWholePlan ? undefined : options.runFirstRaces;
   const derived = await saveDerivedSuite(system, request, context, { ...options, runFirstRaces });
   const { unobserved = [], unsharedTitles, traceSeconds } = derived;
   const derivation: Derivation = {
     scenarios: derived.scenarios.map(({ scenario }) => scenario),
-    unobserved: unobserved.map((one) => ({ ...one, reason: derived.isOutOfTime ? 'for' : 'only' })),
+    unobserved: unobserved.map((one) => ({ ...one, reason: derived.isOutOfTime ? 'for' : whyUnwanted(request) })),
     unsharedTitles,
     isPartial: options.signal.aborted || derived.isDiagnostic === true,
   };
