@@ -83,6 +83,7 @@ For the transactions benchmark, --only selects rows by these keywords:
   append, versioned, register; 10k, 100k, 1M; an isolation level; aims (the rows that have a target)
   hostile, or the name of one adversarial log
 For comparing, --only selects rows, which may also follow its name: ${COMPARING_ROWS.join(', ')}
+For conforming, --only selects banks and languages (typescript, python, go)
 For finding, --only selects rows by their beginning, such as raft/, raft+facts/figure-8, go/, bank or paxos-bank/vote
 For growth, --only selects banks, axes (operations, clients, nodes, faults, steps, mistakes), passing or failing, or limits
 For linearizability, --only selects a part: built-in, porcupine or porcupine-hard (users' models beside Porcupine, which needs Go)
@@ -99,6 +100,7 @@ For waiting, --only selects commands by their beginning, such as check, run, con
 Examples:
   npm run bench -- comparing better-auth --beside ../touchstone-before
   npm run bench -- comparing kinds --cases deadlock renewal.fixed habits --logs runs/kinds
+  npm run bench -- conforming --only typescript mutex-ledger --beside ../touchstone-before
   npm run bench -- finding --only raft --seeds 1000
   npm run bench -- finding --only raft+facts/figure-8 --rates
   npm run bench -- growth --only snapshot-bank operations failing --scale 5
@@ -127,7 +129,7 @@ await new Command('npm run bench --')
   )
   .option(
     '--beside <folder>',
-    'comparing, ledgers, runs, searching, services, sessions, sharded, shrinking, simulating, snapshots, waiting: compare with another built checkout (except for comparing, searching, services, sharded, shrinking and waiting, with the same source layout)',
+    'comparing, conforming, ledgers, runs, searching, services, sessions, sharded, shrinking, simulating, snapshots, waiting: compare with another built checkout (except for comparing, conforming, searching, services, sharded, shrinking and waiting, with the same source layout)',
   )
   .option(
     '--seed <n>',

@@ -68,10 +68,10 @@ export interface WorkerPoolOptions<Task, TaskResult, Interim = TaskResult> {
 }
 
 /**
- * Flags that override those in a worker that hosts programs. V8's compilation cache would keep the modules of every
- * incarnation alive. A module survives its run anyway, so a large young generation would cost memory and save little.
+ * Further flags of a worker that hosts programs. V8's compilation cache would keep the modules of every
+ * incarnation alive. A module survives its run anyway, and each full collection discards optimized code, so the first one comes late.
  */
-const HOSTING_V8_FLAGS = ['--no-compilation-cache', '--min-semi-space-size=16', '--max-semi-space-size=16'];
+const HOSTING_V8_FLAGS = ['--no-compilation-cache', '--initial-old-space-size=128'];
 
 /** Each retry costs a new worker, so hosting stops if it fails more often than this. */
 const MAX_RETRIED_SHARE = 0.05;
