@@ -14,14 +14,16 @@ const LANGUAGES = ['typescript', 'python', 'go'];
  */
 export async function benchConforming(only: readonly string[] = [], beside: string | undefined): Promise<void> {
   const unknown = only.find((name) => ![...BANKS, ...LANGUAGES].includes(name));
-  if (unknown !== undefined) throw new Error(`--only ${unknown}: expected one of ${[...BANKS, ...LANGUAGES].join(', ')}`);
+  if (unknown !== undefined)
+    throw new Error(`--only ${unknown}: expected one of ${[...BANKS, ...LANGUAGES].join(', ')}`);
   const select = (names: string[]) =>
     names.some((name) => only.includes(name)) ? names.filter((name) => only.includes(name)) : names;
   for (const language of select(LANGUAGES))
     for (const bank of select(BANKS)) {
       const seconds = await measure(PACKAGE_ROOT, bank, language);
       const other = beside === undefined ? undefined : await measure(resolve(beside), bank, language);
-      const ratio = other === undefined ? '' : `, ${(seconds / other).toFixed(2)} times the other's ${other.toFixed(1)}`;
+      const ratio =
+        other === undefined ? '' : `, ${(seconds / other).toFixed(2)} times the other's ${other.toFixed(1)}`;
       console.log(`${language.padEnd(11)} ${bank.padEnd(14)} ${seconds.toFixed(1).padStart(6)} CPU seconds${ratio}`);
     }
 }

@@ -10,7 +10,7 @@ import { realRequire, type Untyped } from './real.js';
 export interface SplitModule {
   /** An ES module that calls `import.meta.runBody` with the imported values, and exports the values that it returns. */
   header: string;
-  /** The source of a function, with every token on its original line. */
+  /** The source of a function, with every token at its original position if the first line does not count. */
   body: string;
   /** `import.meta`, and then the imports. */
   parameters: string[];
@@ -36,7 +36,8 @@ export function splitModule(text: string): SplitModule | undefined {
   const characters = text.replace(/^#!/, '//').split('');
   /** The semicolon keeps the statements before and after the gap apart. */
   const replace = (start: number, end: number, by = ';') => {
-    for (let at = start; at < end; at++) if (characters[at] !== '\n') characters[at] = '';
+    for (let at = start; at < end; at++)
+      if (characters[at] !== '\n') characters[at] = at < start + by.length ? '' : ' ';
     characters[start] = by;
   };
   const header: string[] = [];
@@ -87,7 +88,7 @@ export function splitModule(text: string): SplitModule | undefined {
   );
   return {
     header: header.join(';\n'),
-    body: `'use strict';${code}\n;return [${exports.map(({ local }) => local)}];`,
+    body: `'use strict';\n${code}\n;return [${exports.map(({ local }) => local)}];`,
     parameters: [META, ...imports],
     dependencies,
   };

@@ -81,9 +81,10 @@ function loadShared(specifier: string, id: string, parent: string): Untyped {
   return id.startsWith('node:') ? loadBuiltin(id) : findStandIn(specifier, id);
 }
 
-function compileInFile(source: string, parameters: string[], file: string) {
+function compileInFile(source: string, parameters: string[], file: string, lineOffset = 0) {
   return vm.compileFunction(source, parameters, {
     filename: file,
+    lineOffset,
     importModuleDynamically: (specifier: string) => importDynamically(specifier, file),
   } as vm.CompileFunctionOptions);
 }
@@ -189,7 +190,7 @@ const splitOf: (file: string, importers: string[]) => SplitModule | undefined = 
   return split?.dependencies.every(isFinal) ? split : undefined;
 });
 
-const compileBody = memoize((file, { body, parameters }: SplitModule) => compileInFile(body, parameters, file));
+const compileBody = memoize((file, { body, parameters }: SplitModule) => compileInFile(body, parameters, file, -1));
 
 let headerCount = 0;
 

@@ -11,9 +11,9 @@ import type { RunSink, RunTask } from './run-task.js';
 import type { WorkerNews, WorkerRunResult, WorkerRunTask } from './run-worker.js';
 
 /**
- * The runs of the same Node.js programs start in processes. The first clean pass (see run-worker.ts) becomes the run that a
- * worker must reproduce before it hosts them. A hosted run counts only if it is a clean pass too, and is otherwise repeated in
- * processes. Failures come in series, so hosting then pauses until the next clean pass.
+ * The runs of the same Node.js programs start in processes. The first clean run (see run-worker.ts) becomes the run that a
+ * worker must reproduce before it hosts them. A hosted run counts only if it is clean too, and is otherwise repeated in
+ * processes. Failures come in series, so hosting then pauses until the next clean run.
  */
 interface HostedPrograms {
   known?: KnownRun;

@@ -31,9 +31,9 @@ export interface WorkerRunTask extends Pick<RunTask, 'index' | 'hostChoice'> {
 }
 
 export interface WorkerRunResult {
-  /** Absent if the run was hosted and is not a clean pass. Nothing of it was saved. */
+  /** Absent if the run was hosted and is not clean. Nothing of it was saved. */
   result?: RunTaskResult;
-  /** Present if a hostable run was a clean pass in processes. */
+  /** Present if a hostable run was clean in processes. */
   digest?: string;
 }
 
@@ -61,23 +61,23 @@ async function performTask(given: WorkerRunTask): Promise<WorkerRunResult> {
     return { result: { index, ...explainError(error, process.env) } };
   }
   const task = { index, hostChoice, scenario: fromPortableScenario(given.scenario), request };
-  const recorded = hosting && (await recordHostedPass(task, hosting));
+  const recorded = hosting && (await recordHostedRun(task, hosting));
   if (hosting !== undefined && recorded === undefined) return {};
   const hooks = {
     ...given.sharing,
     ...(recorded && { recorded: () => recorded }),
   };
   const { result, run } = await performRunTask(task, createContext(given), hooks);
-  if (run?.log === undefined || !hasPassed(run)) return { result };
+  if (run?.log === undefined) return { result };
   // The coverage saves the parent from reading the history.
-  if ('report' in result && !result.interrupted && findUnsupportedFeature(run.log) === undefined)
+  if (hasPassed(run) && 'report' in result && !result.interrupted && findUnsupportedFeature(run.log) === undefined)
     result.coverage = measureCoverage(run, run.log, task.scenario.definition.spec.promises ?? []);
   const history = given.isHostable && hosting === undefined && readFileSync(run.history!);
-  return history && isCleanPass(run, history) ? { result, digest: digestRun(history) } : { result };
+  return history && isCleanRun(run, history) ? { result, digest: digestRun(history) } : { result };
 }
 
-/** Returns undefined unless the run is a clean pass. Nothing listens for SIGINT here, so it ends even an endless loop. */
-async function recordHostedPass(
+/** Returns undefined unless the run is clean. Nothing listens for SIGINT here, so it ends even an endless loop. */
+async function recordHostedRun(
   { scenario, request }: RunTask,
   known: KnownRun,
 ): Promise<RecordedSimulation | undefined> {
@@ -90,7 +90,7 @@ async function recordHostedPass(
   const { log, serialize, isCut: _, ...outcome } = recording;
   const history = serialize();
   const run = checkRecording(scenario, recording, checkOverridesOf(request));
-  if (!isCleanPass(run, history)) return undefined;
+  if (!isCleanRun(run, history)) return undefined;
   const { checks, unmet, verdict, asExpected } = run;
   const seconds = (performance.now() - startedAt) / 1000;
   return { history, outcome, checked: { checks, unmet, verdict, asExpected, log }, seconds };
@@ -100,12 +100,14 @@ function hasPassed({ verdict, asExpected, broken }: RunResult): boolean {
   return verdict.verdict === 'pass' && asExpected && broken === undefined;
 }
 
-const STACK_FRAME = '    at ';
+/** A frame of Node.js or of the link, in a log or in a history's JSON. Those calls differ under hosting, and the program's own do not. */
+const FOREIGN_FRAME = / {4}at [^\n\\]*(node:|links\/node\/)/;
 
-/** A clean pass has no stack trace in its history or logs. A trace lists the link's own calls, which differ under hosting. */
-function isCleanPass(run: RunResult, history: Uint8Array): boolean {
-  const saved = [Buffer.from(history), ...(run.output ?? []).map(({ text }) => text)];
-  return hasPassed(run) && !saved.some((content) => content.includes(STACK_FRAME));
+/** A clean run is complete, shows nothing wrong, and has no stack trace that hosting would change. It may be undecided. */
+function isCleanRun(run: RunResult, history: Uint8Array): boolean {
+  const isUndecided = run.verdict.verdict === 'unknown' && run.unmet.length === 0 && run.broken === undefined;
+  const saved = [Buffer.from(history).toString('latin1'), ...(run.output ?? []).map(({ text }) => text)];
+  return (hasPassed(run) || isUndecided) && !saved.some((text) => text.includes('    at ') && FOREIGN_FRAME.test(text));
 }
 
 function createContext({ program, showsProgress }: WorkerRunTask): AppContext {

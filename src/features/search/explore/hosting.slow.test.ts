@@ -113,6 +113,32 @@ test.each(['nats', 'stdio'] as const)('hosted nodes on touchstone/node give the 
   expect(await hosted(scenario, 2)).toEqual(inProcesses(scenario, 2));
 });
 
+test('a hosted serve program may modify its messages, and sends what JSON makes of their values', async () => {
+  const script = join(folder, 'served.mjs');
+  writeFileSync(
+    script,
+    `import { serve } from ${JSON.stringify(join(PACKAGE_ROOT, 'dist/src/api/node.js'))};
+    serve((node) => ({
+      echo(request) {
+        for (const value of [[1], [undefined], new Date(0), -0, NaN, { a: undefined }, new Map()]) {
+          const body = { type: 'probe', value, list: [{ n: 1 }] };
+          node.send(node.peers[0], body, (reply) => node.record('answer', { is: reply.body.is }));
+          body.list[0].n++;
+        }
+        node.reply(request, { type: 'echo_ok', echo: request.body.echo });
+        request.body.echo = 'modified';
+      },
+      probe(message) {
+        const { value, list } = message.body;
+        node.reply(message, { type: 'probe_ok', is: [typeof value, String(value), Object.is(value, -0), list[0].n++] });
+      },
+    }));`,
+  );
+  const scenario = scenarioOf({ system: 'echo', nodes: { count: 2 }, workload: { operations: 4 } }, script, 'nats');
+  // The worker compares the whole history with that of the processes.
+  expect(await hosted(scenario, 1)).toMatchObject({ tally: { pass: 1 } });
+});
+
 test.each([
   ['listeners', 'process.on("x", () => {});', 'if (process.listenerCount("x") !== 1) echo = 0;'],
   ['environment', '', 'if ((process.env.ME ??= dest) !== dest) echo = 0;'],
