@@ -3,10 +3,13 @@
 import { basename } from 'node:path';
 import { LinkLimitError } from '../../hosts/sim/not-simulable-error.js';
 import type { Report } from '../../report/report.js';
+import { digestRun } from '../../run/divergence.js';
 import { scenarioProcesses } from '../../run/header.js';
-import { type CommandRun, launcherOf, tryLaunchers } from '../../run/launcher.js';
+import { type CommandRun, hasHostablePrograms, launcherOf, tryLaunchers } from '../../run/launcher.js';
+import { toPortableScenario } from '../../run/open-system.js';
 import { recordInSimulation } from '../../run/simulate-in-memory.js';
 import { userCommandsOf } from '../../run/user-programs.js';
+import type { KnownRun } from '../../run/worker-pool.js';
 import { withSimulator } from '../../scenario/overrides.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { isAutomaticSimulator } from '../../scenario/simulator-choice.js';
@@ -81,12 +84,26 @@ export async function withNativeFallback<Result>(
 
 const MAX_PROBE_EVENTS = 2000;
 
+/** Keyed by the scenario's nodes, which all of its seeds share. */
+const probedRuns = new WeakMap<Scenario['nodes'], KnownRun>();
+
+/** Returns the run that the probe of this scenario has completed. With it, no worker needs processes before it hosts the programs. */
+export function findProbedRun({ nodes }: Scenario): KnownRun | undefined {
+  return probedRuns.get(nodes);
+}
+
 /** Runs the start of a scenario, so that most refusals come before the work is divided. Throws LinkLimitError. */
 export function probeLanguageLinks(scenario: Scenario): void {
   const mayMove = userCommandsOf({ nodes: scenario.nodes }).some(([program]) => !isWasmFile(program!));
   if (!mayMove || !isAutomaticSimulator(scenario) || launcherOf(scenario).fallsBackPerRun) return;
   try {
-    recordInSimulation(scenario, MAX_PROBE_EVENTS, { skipsSettling: true });
+    const skipsSettling = !hasHostablePrograms(scenario);
+    const { broken, serialize } = recordInSimulation(scenario, MAX_PROBE_EVENTS, { skipsSettling });
+    if (skipsSettling || broken !== undefined) return;
+    const history = Buffer.from(serialize());
+    // A stack trace may differ under hosting.
+    if (!history.includes('    at '))
+      probedRuns.set(scenario.nodes, { scenario: toPortableScenario(scenario), digest: digestRun(history) });
   } catch (error) {
     // The real run reports any other error.
     if (error instanceof LinkLimitError) throw error;

@@ -6,17 +6,18 @@ import { type KnownRun, runWorkerPool } from '../../run/worker-pool.js';
 import { groupByKey } from '../../support/collections.js';
 import { listSecrets } from '../../support/redact.js';
 import type { AppContext } from '../context.js';
+import { findProbedRun } from './launcher-fallback.js';
 import { listPerformers } from './performer.js';
 import type { RunSink, RunTask } from './run-task.js';
 import type { WorkerNews, WorkerRunResult, WorkerRunTask } from './run-worker.js';
 
 /**
- * The runs of the same Node.js programs start in processes. The first clean run (see run-worker.ts) becomes the run that a
+ * Unless a probe has completed one, the runs of the same Node.js programs start in processes. The first clean run (see run-worker.ts) becomes the run that a
  * worker must reproduce before it hosts them. A hosted run counts only if it is clean too, and is otherwise repeated in
  * processes. Failures come in series, so hosting then pauses until the next clean run.
  */
 interface HostedPrograms {
-  known?: KnownRun;
+  known?: KnownRun | undefined;
   isPaused?: boolean;
 }
 
@@ -114,7 +115,7 @@ function findHostedPrograms(tasks: readonly RunTask[], jobs: number): Map<number
   const programsByIndex = new Map<number, HostedPrograms>();
   for (const group of groups.values()) {
     if (group.length < MIN_HOSTED_RUNS_PER_WORKER * jobs) continue;
-    const programs: HostedPrograms = {};
+    const programs: HostedPrograms = { known: group.map(({ scenario }) => findProbedRun(scenario)).find(Boolean) };
     for (const { index } of group) programsByIndex.set(index, programs);
   }
   return programsByIndex;
