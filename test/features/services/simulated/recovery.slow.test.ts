@@ -19,7 +19,7 @@ afterAll(discardPooledProcesses);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 function conform(bug: string, only: string) {
-  const flags = ['--sim', '--jobs', '1', '--no-shrink', '--fail-fast', '--out', folder];
+  const flags = ['--sim', '--jobs', '1', '--no-shrink', '--fail-fast', '--verbose', '--out', folder];
   return runCli(['conform', SYSTEM, ...flags, '--config', `bug=${bug}`, '--only', only]);
 }
 
