@@ -1,4 +1,5 @@
 /** The state of the running incarnation, and its exchanges with the simulator. */
+
 import type {
   AdapterMachine,
   InputFrame,
@@ -8,6 +9,7 @@ import type {
 import type { BrokerFacts } from '../../src/features/simulators/simulated-broker.js';
 import type { Envelope } from '../../src/hosts/node-api/envelope.js';
 import { formatCallSite } from '../../src/support/call-site.js';
+import { answerQuery, stopIfAsked } from './queries.js';
 import { realm } from './real.js';
 
 export interface Incarnation {
@@ -131,6 +133,8 @@ export function applyInput({ words, payload, envelope }: InputFrame): void {
     incarnation.ended = true;
     return;
   }
+  if (words[0] === 'query') return sendFrame('log', answerQuery(words[1]));
+  stopIfAsked();
   incarnation.step++;
   const sentNs = Number(words[1]);
   incarnation.nowNs = Math.max(incarnation.nowNs, sentNs);

@@ -2,8 +2,10 @@
  * Handles the APIs that would finish outside the virtual event loop. Pure computations run inline, and the rest are
  * refused. Importing them is fine; using them is not.
  */
+
 import { completeLater, trackAsyncContexts } from './event-loop.js';
 import { refuse } from './incarnation.js';
+import { saveInspector } from './queries.js';
 import { withOptionalCallback } from './randomness.js';
 import { realRequire, replaceProperties, type Untyped } from './real.js';
 
@@ -105,6 +107,7 @@ function restrictLocks(owner: Untyped): void {
 }
 
 function restrictInspector(inspector: Untyped): void {
+  saveInspector();
   refuseMethods(inspector, 'open waitForDebugger', 'opens the inspector');
 }
 

@@ -47,7 +47,7 @@ export function serveSimulator(
       if (incarnations > MAX_INCARNATIONS || isTooLarge || !restoreSharedState()) realExit(0);
     }
     // On a hang, the simulator sends the named signal, and --trace-sigint prints the stack.
-    channel.write(`ready ${PROTOCOL_VERSION} SIGINT space`, `Node.js ${process.versions.node}`);
+    channel.write(`ready ${PROTOCOL_VERSION} SIGINT space state debug`, `Node.js ${process.versions.node}`);
     channel.flush();
     switchIncarnation(createIncarnation(channel, launch, channel.read()));
     process.exitCode = undefined;

@@ -1,6 +1,8 @@
 /** Takes the place of tsx or ts-node, if the program's command names one. */
+
 import Module from 'node:module';
 import { basename } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import {
   type CompiledFile,
   mapStackTrace,
@@ -14,6 +16,7 @@ import {
   type TypeScriptRunner,
 } from '../../src/support/typescript/runner-command.js';
 import { incarnation, refuse, requireOwnProcess } from './incarnation.js';
+import { realFs, realm } from './real.js';
 
 let adopted: string | undefined;
 let runner: TypeScriptRunner | undefined;
@@ -56,7 +59,14 @@ export function compileWithRunner(file: string, format: ModuleFormat): string {
     throw error;
   }
   compiledFiles.set(file, result);
-  return result.code;
+  if (realm.isHosted) return result.code;
+  // With the map, a debugger shows the TypeScript source.
+  const map = {
+    ...JSON.parse(result.map),
+    sources: [pathToFileURL(file).href],
+    sourcesContent: [realFs.readFileSync(file, 'utf8')],
+  };
+  return `${result.code}\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(JSON.stringify(map)).toString('base64')}`;
 }
 
 function refuseOnError<Result>(work: () => Result): Result {

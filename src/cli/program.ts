@@ -37,7 +37,7 @@ export async function runCommandLine(args: readonly string[], console: CliConsol
     }
     // This line shows whenever the command has no more specific one, wherever it blocks.
     program.hook('preAction', (_, command) => {
-      const mayIdle = COMMANDS[command.name()]?.mayIdle || command.opts().watch;
+      const mayIdle = COMMANDS[command.name()]?.mayIdle || command.opts().watch || command.opts().inspect;
       if (!mayIdle) endActivity = showActivity(console, { label: command.name(), text: 'working' });
     });
     await withCommandCache(() => program.parseAsync([...args], { from: 'user' }));

@@ -6,6 +6,7 @@ import type { ExcuseTest } from '../report/ci/junit.js';
 import { escapeTerminal, quoteShellWord } from '../report/escape.js';
 import { formatDetailLines } from '../report/explainer.js';
 import { isExplainedByTraffic } from '../report/explanation/step.js';
+import { formatNodeStates } from '../report/node-states.js';
 import { deriveReportOutcome } from '../report/outcome.js';
 import { formatUnmetExpectation, type Report, rerunCommandOf, scenarioNameOf } from '../report/report.js';
 import { findOwnerOfRule, type RequirementResult } from '../report/requirements.js';
@@ -71,6 +72,7 @@ export function formatConformanceConclusion(
     .join(' ');
   const { kind, summary } = deriveReportOutcome(first.report);
   const commands = [
+    ...formatNodeStates(first.report.nodeStates, layout ?? PLAIN_LAYOUT),
     ...(history === undefined ? [] : [showCommand]),
     ...(host === 'sim' || first.report.sections?.some(({ isRepeatable }) => isRepeatable)
       ? [rerunCommandOf(first.report)]

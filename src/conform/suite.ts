@@ -68,7 +68,10 @@ export interface SmallestFailure {
   /** One sentence on the result, for a report that explains another run or the original one. */
   note: string;
   /** Absent if it could not be shrunk. `lines` show its size and its steps, and `rerun` is the command that runs it. */
-  smallest?: { summary: string; lines: string[]; steps: readonly ExplanationStep[]; rerun: string };
+  smallest?: { summary: string; lines: string[]; steps: readonly ExplanationStep[]; rerun: string } & Pick<
+    Report,
+    'nodeStates'
+  >;
 }
 
 export const SUITES: Readonly<Record<string, Suite>> = {};

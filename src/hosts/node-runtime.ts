@@ -20,6 +20,7 @@ export interface NodeRuntimePorts {
   /** The seed if `init` has none, as in Maelstrom's systems. The default is 0. */
   fallbackSeed?: number;
   disk: Disk;
+  offerState?(describe: () => unknown): void;
 }
 
 export interface NodeRuntime {
@@ -100,6 +101,7 @@ export function createNodeRuntime(id: string, program: NodeProgram<never>, ports
       },
       random,
       record: report,
+      state: (describe) => ports.offerState?.(describe),
       keep(types) {
         deferredTypes = new Set(types);
         reportConsumed(lastDelivery);

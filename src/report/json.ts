@@ -23,6 +23,7 @@ export function runToJson(report: Report): Record<string, unknown> {
     because: report.because,
     checks: report.checks.map(withShortCertificate),
     ...(report.explanations !== undefined && { explanations: report.explanations }),
+    ...(report.nodeStates !== undefined && { nodeStates: report.nodeStates }),
     obligations: (report.obligations ?? []).map(obligationToJson),
     notExercised: report.notExercised,
     unmet: report.unmet,

@@ -13,6 +13,7 @@ import { groupByKey } from '../support/collections.js';
 import { fileOfScenarioPath, joinScenarioPath, splitScenarioPath } from '../support/scenario-path.js';
 import { quoteShellWord } from './escape.js';
 import type { ViolationExplanation } from './explanation/step.js';
+import type { NodeStates } from './node-states.js';
 
 /**
  * Everything known about one checked history, whether it was just recorded or read from a file. Every reporter is a
@@ -50,6 +51,8 @@ export interface Report {
   checks: readonly Verdict[];
   /** What led to the first violations. Absent if there are none, or if there is no history. */
   explanations?: readonly ViolationExplanation[];
+  /** Present if the nodes of a simulated failure offer their state. */
+  nodeStates?: NodeStates | undefined;
   /** What was asked for, and what became of it. Absent if the input was unreadable. */
   obligations?: readonly Obligation[];
   /** Names of the checkers that ran by default and found nothing to check. */

@@ -36,7 +36,11 @@ export function startSimulation(
   given: Scenario,
   recorderOf: (header: Header) => RunnerOptions['recorder'],
   driver: ScenarioDriver = createScenarioDriver(given),
-  { onNotice, ...requested }: TestbedOptions & Pick<SimulatorOptions, 'onTimer'> & Pick<RunnerOptions, 'onNotice'> = {},
+  {
+    onNotice,
+    onStep,
+    ...requested
+  }: TestbedOptions & Pick<SimulatorOptions, 'onTimer' | 'onStep'> & Pick<RunnerOptions, 'onNotice'> = {},
 ): Simulation {
   const testbed = testbedOf(given);
   const scenario = testbed.withSimulatedLimits(given);
@@ -61,7 +65,10 @@ export function startSimulation(
     ...launch.options,
     seed: scenario.seed,
     inbox: scenario.network.inbox,
-    onStep: watch.onStep,
+    onStep(node, isStartup) {
+      watch.onStep(node, isStartup);
+      onStep?.(node, isStartup);
+    },
     powerLoss: faultModelOf(scenario).powerLoss ?? true,
   };
   const simulator: TestbedSimulator = testbed.simulate(scenario, options, runner.listener);

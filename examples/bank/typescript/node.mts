@@ -71,6 +71,8 @@ serve<Protocol>((node, { balances, negativeBalances = false }): Handlers<Protoco
 
   recover();
 
+  node.state(() => ({ balances, results }));
+
   return {
     transfer: handle,
     balance: handle,

@@ -118,7 +118,9 @@ const HANDLERS = {
   },
 };
 
-await serve((src, body) => {
+function dispatch(src, body) {
   if (Object.hasOwn(HANDLERS, body.type)) HANDLERS[body.type](src, body);
   else reply(src, body, { type: 'error', code: 10, text: `unknown message type: ${body.type}` });
-});
+}
+
+await serve(dispatch, { state: () => ({ balance, writes, waiting: waiting.length, unacknowledged: unacknowledged.length }) });

@@ -146,6 +146,8 @@ serve<Protocol>((node, config): Handlers<Protocol> => {
 
   retransmit();
 
+  node.state(() => ({ balance, writes, waiting: waiting.length, unacknowledged: unacknowledged.length }));
+
   return {
     // Requests from clients.
     query: onRequest,

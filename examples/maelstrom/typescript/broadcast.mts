@@ -33,6 +33,8 @@ serve<Protocol>((node) => {
 
   gossip();
 
+  node.state(() => ({ messages, outboxes }));
+
   return {
     topology(request) {
       node.reply(request, { type: 'topology_ok' });

@@ -22,6 +22,8 @@ serve<Protocol>((node) => {
 
   gossip();
 
+  node.state(() => ({ own, peerShares }));
+
   return {
     add(request) {
       own.version += 1;

@@ -15,6 +15,8 @@ serve<Protocol>((node) => {
 
   gossip();
 
+  node.state(() => ({ elements }));
+
   return {
     add(request) {
       elements.add(request.body.element);

@@ -6,6 +6,8 @@ serve<UniqueIdsProtocol>((node) => {
   const incarnation = randomUUID();
   let count = 0;
 
+  node.state(() => ({ incarnation, count }));
+
   return {
     generate(request) {
       count += 1;

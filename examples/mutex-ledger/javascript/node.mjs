@@ -152,7 +152,7 @@ const REQUEST_HANDLERS = {
   },
 };
 
-await serve((src, body) => {
+function dispatch(src, body) {
   if (Object.hasOwn(PEER_HANDLERS, body.type)) {
     tick(body.clock ?? body.stamp ?? 0);
     if (body.msg_id > (lastMsgId.get(src) ?? 0)) {
@@ -167,4 +167,6 @@ await serve((src, body) => {
     if (response !== undefined) reply(src, body, response);
   }
   advance();
-});
+}
+
+await serve(dispatch, { state: () => ({ isInside, clock, queue, awaited, height }) });

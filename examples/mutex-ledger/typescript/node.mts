@@ -111,6 +111,8 @@ serve<MutexLedgerProtocol>((node, config): Handlers<MutexLedgerProtocol> => {
     return true;
   }
 
+  node.state(() => ({ state, clock, queue, awaitedReplies, backlog: backlog.length }));
+
   return {
     // Messages from other nodes.
     REQUEST(message) {

@@ -200,6 +200,8 @@ serve<Protocol>((node, config): Handlers<Protocol> => {
 
   node.after(config.patienceMs, retry);
 
+  node.state(() => ({ waiting: [...waiting.keys()], blockedReads: blockedReads.length, outcomes: replica.outcomes }));
+
   return {
     ...replica.handlers,
     transfer: onRequest,

@@ -148,6 +148,8 @@ serve<Protocol>((node, config): Handlers<Protocol> => {
 
   node.after(retryMs, retry);
 
+  node.state(() => ({ pending: pending.size, outcomes: replica.outcomes }));
+
   return {
     ...replica.handlers,
     balance: onRequest,

@@ -205,7 +205,7 @@ function handleRequest(src, body) {
   return handle(src, body);
 }
 
-await serve((src, body) => {
+function dispatch(src, body) {
   if (channels === undefined) return consume(src, body);
   const delivery = consumed.upTo;
   consumed.upTo = undefined; // deliveries are consumed out of order, so report each with `recv`
@@ -216,4 +216,6 @@ await serve((src, body) => {
     event('recv', { delivery });
     consume(src, body);
   }
-});
+}
+
+await serve(dispatch, { state: () => ({ balance, vclock, snapshots }) });

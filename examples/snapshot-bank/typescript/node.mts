@@ -171,6 +171,8 @@ serve<Protocol>((node, config): Handlers<Protocol> => {
 
   if (hasJoined()) node.record('join', { ...account, vclock: tick() });
 
+  node.state(() => ({ balance: account.balance, vclock, snapshots }));
+
   return {
     // Messages from other nodes.
     Transfer: channels?.enqueue ?? consume,

@@ -36,7 +36,7 @@ deliveries: collections.deque[tuple[str, bytes]] = collections.deque()
 
 def await_start(description: str) -> tuple[int, dict[str, str]]:
     """Announces that the link is ready, and returns the next incarnation's seed and environment."""
-    line = b'ready %d %b space' % (PROTOCOL_VERSION, HANG_SIGNAL.name.encode())
+    line = b'ready %d %b space debug' % (PROTOCOL_VERSION, HANG_SIGNAL.name.encode())
     channel.flush(channel.encode(line, description.encode()))
     _, payload = _read_input(b'start')
     start = json.loads(payload)
@@ -105,6 +105,13 @@ def _end_incarnation(line: bytes, text: str) -> NoReturn:
 def _read_input(*expected: bytes) -> tuple[list[bytes], bytes]:
     global monotonic_ns, wall_ns, lead_ns, is_disk_full
     words, payload = channel.read()
+    if words[0] == b'query':
+        from . import debugger
+
+        if payload:
+            debugger.stop_in_program(payload)
+        channel.flush(channel.encode(b'log', b'pdb') + b'idle - 0\n')
+        words, payload = channel.read()
     if words[0] not in expected:
         if words[0] == b'end':
             channel.exit_process(channel.ExitStatus.INCARNATION_ENDED)

@@ -6,6 +6,7 @@ import { EXIT } from '../../app/exit-code.js';
 import type { History } from '../../history/history.js';
 import { readHistoryFile } from '../../history/io/read.js';
 import { escapeTerminal } from '../../report/escape.js';
+import { formatNodeStates } from '../../report/node-states.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
 import { caveatsOf, formatSeedSuffix, type Report, reportTitle, rerunCommandOf } from '../../report/report.js';
 import { formatFailureScreen, formatOtherFindings } from '../../report/terminal/failure-screen.js';
@@ -77,6 +78,7 @@ function formatFailure(
   ];
   const logs = report.hasUserPrograms === true ? " (the nodes' output is beside it)" : '';
   const tail = [
+    ...formatNodeStates((smallest ?? report).nodeStates, layout),
     ...(smallest ? [] : own.choices),
     ...formatOtherFindings(listFurtherCauses(report, results), layout),
     ...formatOtherRequirements(report, results, layout),

@@ -3,6 +3,7 @@ import type { Feature } from '../../feature.js';
 import { keptPerformer } from './kept/performer.js';
 import { keptSection } from './kept/section.js';
 import { SEARCH_OPTIONS } from './options.js';
+import { nodeStateExplainer } from './replay/node-states.js';
 import { replayExplainer } from './replay/state-command.js';
 
 export const searchFeature: Feature = {
@@ -16,7 +17,7 @@ export const searchFeature: Feature = {
       open: async (test) => (await import('./suite/generated-suite.js')).openGeneratedSuite(test),
     },
   ],
-  explainers: [replayExplainer],
+  explainers: [replayExplainer, nodeStateExplainer],
   sections: [keptSection],
   commands: [
     {

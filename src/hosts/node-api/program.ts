@@ -103,6 +103,13 @@ export interface NodeContext<Protocol extends NodeProtocol = UntypedProtocol> {
    * consume?.(queue[0]);
    */
   keep(types: readonly TypeOf<Protocol>[]): (message: Message<BodyOf<Protocol>>) => void;
+  /**
+   * Sets a function whose result the report of a simulated failure shows. It is called only in a repeat of the failing run.
+   *
+   * @example
+   * node.state(() => ({ clock, queue }));
+   */
+  state(describe: () => unknown): void;
   /** The only state that survives a crash. */
   readonly disk: Disk;
 }

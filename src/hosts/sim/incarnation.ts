@@ -25,6 +25,10 @@ export interface SimulatedCode {
   outputText?(): string;
   /** Passes the code's stores through memory maps to the disk. */
   flushMappings?(): void;
+  /** Whether the code can answer `query` now. */
+  canAnswer?(topic: QueryTopic): boolean;
+  /** Looks into a program between two of its steps. Returns undefined if that has ended it. See specs/lockstep.md. */
+  query?(topic: QueryTopic, argument?: string): string | undefined;
   /** Called when all machines of the run are ready. */
   finishStartup?(): void;
   /** Whether the code has failed in the step whose effects are being applied. */
@@ -36,6 +40,8 @@ export interface SimulatedCode {
   /** Releases the incarnation's resources. Called once, however it ends, and before a crash damages the disk. */
   end?(): void;
 }
+
+export type QueryTopic = 'state' | 'debug';
 
 /** A user's program that a launcher has made ready for the simulator. */
 export interface LaunchedProgram {

@@ -2,7 +2,20 @@ import { NotSimulableError } from './not-simulable-error.js';
 
 const DEFAULT_STEP_LIMIT_SECONDS = 10;
 
+let isLifted = false;
+
+/** The processes that `work` starts may take any time for a step, as they do under a debugger. */
+export function withoutStepLimit<Result>(work: () => Result): Result {
+  isLifted = true;
+  try {
+    return work();
+  } finally {
+    isLifted = false;
+  }
+}
+
 export function stepLimitSeconds(): number {
+  if (isLifted) return Infinity;
   return readLimitVariable('TOUCHSTONE_STEP_LIMIT', 'seconds, such as 60') ?? DEFAULT_STEP_LIMIT_SECONDS;
 }
 

@@ -13,6 +13,7 @@ import { explainViolation } from '../explanation/explain.js';
 import { kindNameAt } from '../explanation/messages.js';
 import { type ExplanationStep, RELEVANCE } from '../explanation/step.js';
 import type { NodeLog } from '../node-log.js';
+import { renderNodeStates } from '../node-states.js';
 import { deriveReportOutcome, OUTCOME_LABELS } from '../outcome.js';
 import { caveatsOf, describeOrigin, type Report, reportTitle, rerunCommandOf } from '../report.js';
 import { PLAIN_LAYOUT } from '../terminal/layout.js';
@@ -145,6 +146,7 @@ export function renderHtmlReport(
         traffic,
       }),
     ),
+    violationNumber === undefined ? renderNodeStates(report.nodeStates) : '',
     featured.length === 0 ? renderFirstEvents(history) : '',
     '</div>',
     renderTimelineSection(history, { rows, witness, focus, openingFault, logs, traffic: added?.traffic }),

@@ -11,6 +11,7 @@ import { formatShortProof } from '../certificate.js';
 import { escapeTerminal, quoteShellWord } from '../escape.js';
 import { formatDetailLines } from '../explainer.js';
 import { isExplainedByTraffic } from '../explanation/step.js';
+import { formatNodeStates } from '../node-states.js';
 import { deriveReportOutcome, OUTCOME_LABELS, type ReportOutcome } from '../outcome.js';
 import {
   caveatsOf,
@@ -72,6 +73,7 @@ export function renderTerminalReport(
     formatViolations(report, history, layout),
     formatWarnings(report, layout),
     formatUnmetExpectations(report, history, layout),
+    formatNodeStates(report.nodeStates, layout),
     history === undefined || (report.asExpected && report.verdict !== 'fail')
       ? []
       : describeStalls(history).flatMap((line) => wrapText('  ', 4, line, layout, 2)),
@@ -141,6 +143,7 @@ function buildFailureScreen(report: Report, history: History | undefined, layout
     ],
     steps,
     tail: [
+      ...formatNodeStates(report.nodeStates, layout),
       ...choices,
       ...formatOtherFindings(others, layout),
       ...(isViolation ? listInSections(report, 'commands') : []),

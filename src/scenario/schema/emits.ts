@@ -1,4 +1,4 @@
-import { type GrammarSchema, listSchema, recordSchema, SCHEMA_DEFINITIONS, schemaRef } from './definitions.js';
+import { type GrammarSchema, listSchema, pairSchema, recordSchema, schemaRef } from './definitions.js';
 
 const name = (title: string, description: string): GrammarSchema => ({ title, type: 'string', description });
 
@@ -24,8 +24,10 @@ const count: GrammarSchema = {
   title: 'count',
   description: 'How many there must be. Default: at least one.',
   anyOf: [
-    ...(SCHEMA_DEFINITIONS.amountRule.anyOf as GrammarSchema[]),
-    recordSchema({ noneOf: listSchema({ type: 'integer' }) }, ['noneOf']),
+    { type: 'integer' },
+    recordSchema({ between: pairSchema({ type: 'integer' }) }, ['between'], 'Any count in this inclusive range.'),
+    recordSchema({ oneOf: listSchema({ type: 'integer' }) }, ['oneOf'], 'One of these counts.'),
+    recordSchema({ noneOf: listSchema({ type: 'integer' }) }, ['noneOf'], 'Any other count.'),
   ],
   examples: ['0', '{between: [1, 3]}'],
 };

@@ -23,6 +23,7 @@ export function createTestContext(id: string, { nodes, sends, records, timers }:
     id,
     peers: nodes.filter((other) => other !== id),
     send,
+    state() {},
     reply: (request, body) => void send(request.src, { ...body, in_reply_to: request.body.msg_id! }),
     after(_ms, action) {
       timers.push(action);

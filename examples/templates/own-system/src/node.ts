@@ -47,6 +47,8 @@ serve<Protocol>((node, { leaseMs, bug }): Handlers<Protocol> => {
     else node.send(COORDINATOR, request.body, ({ body }) => node.reply(request, body));
   }
 
+  node.state(() => ({ leases, jobs }));
+
   return {
     submit: handleRequest,
     list: handleRequest,

@@ -30,11 +30,12 @@ import { openScenario, parseRecordedScenario } from '../../../run/open-scenario.
 import { withActivity } from '../../../support/activity.js';
 import { fileOfScenarioPath } from '../../../support/scenario-path.js';
 import { listPlaceholders } from '../../../support/secret-placeholders.js';
-import { type InspectionFlags, inspectRun } from '../replay/inspect-run.js';
+import { debugRun, type InspectionFlags, inspectRun } from '../replay/inspect-run.js';
 import { type ReplayResult, replayRecordedRun } from '../replay/replay.js';
 import type { ReplayDifference } from '../replay/replay-nodes.js';
 import {
   describeMissingPrograms,
+  openReplayedScenario,
   type RecordedRun,
   replayWithPrograms,
   runsSystemCommand,
@@ -71,19 +72,26 @@ export const addReplayCommand: AddCommand = (program, console, finish) => {
   ]);
   const others = addReportFlags(command).options.map((option) => option.attributeName());
   const exec = new Option('--exec <command>', 'run this shell command there and print its output, instead of checking');
+  const inspect = new Option(
+    '--inspect <node>',
+    'stop this Node.js or Python node there for a debugger, instead of checking',
+  );
   command
-    .option('--at <event>', 'stop a simulated cluster after this event, or at a time such as 1530.25ms')
+    .option('--at <event>', 'stop a simulated run after this event, or at a time such as 1530.25ms')
     .addOption(exec.conflicts(others.filter((name) => !['system', 'config', 'seed', 'sim'].includes(name))))
     .option('--on <member>', "give the command this member's address, its variables and a copy of its folder")
+    .addOption(inspect.conflicts(['exec', 'on', ...others.filter((name) => !INSPECT_FLAGS.includes(name))]))
     .addHelpText('after', HELP)
     .action(async (file: string, options: ReplayFlags) => {
       ensureFlagsApply(file, options);
-      const isInspection = (options.at ?? options.exec ?? options.on) !== undefined;
+      const isInspection = (options.at ?? options.exec ?? options.on ?? options.inspect) !== undefined;
       finish(
         await (isInspection ? inspectFile : isScenario(file) ? rerunScenario : replayHistory)(file, options, console),
       );
     });
 };
+
+const INSPECT_FLAGS = ['system', 'config', 'seed', 'sim', 'node', 'transport', 'client'];
 
 const HELP = `
 Examples:
@@ -91,6 +99,7 @@ Examples:
   touchstone replay runs/slow-replies-42/history.jsonl --node "python3 fixed_node.py"
   touchstone replay runs/lock-42/history.jsonl --system ./lock.yaml
   touchstone replay scenarios/mutex-ledger/reference-slow-replies.yaml --seed 42
+  touchstone replay runs/lock-42/history.jsonl --node "node node.mjs" --at 42 --inspect n1
   touchstone replay runs/shop-7/history.jsonl --system ./system.yaml --at 42 --on db1 --exec 'psql -c "TABLE stock"'
   touchstone replay failures/oversold.yaml --at 1530ms --exec 'curl -s {first:{address.http}}/stock'
 
@@ -181,10 +190,11 @@ async function inspectFile(file: string, options: ReplayFlags, console: CliConso
   const missing = recorded && describeMissingPrograms({ ...recorded, file, system }, request);
   if (missing !== undefined) throw new UsageError(missing);
   const scenario = recorded
-    ? parseRecordedScenario(recorded.history, file, system)
+    ? openReplayedScenario({ ...recorded, file, system }, request).scenario
     : createScenarioOverride(request)(
         openWithSettings(request.config, (config) => openScenario(file, undefined, config)),
       );
+  if (options.inspect !== undefined) return debugRun(scenario, recorded?.history, options, contextOf(console));
   const { stdout, stderr, notes, code } = inspectRun(scenario, recorded, options, contextOf(console));
   // Members are untrusted, and the command repeats what they say.
   const escapeLines = (text: string) => text.replaceAll('\r\n', '\n').replace(/[^\t\n]+/g, escapeTerminal);

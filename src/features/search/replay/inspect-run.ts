@@ -2,6 +2,7 @@ import type { AppContext } from '../../../app/context.js';
 import { EXIT } from '../../../app/exit-code.js';
 import { createProgramPreparer } from '../../../app/run/launcher-fallback.js';
 import { UsageError, unknownValueError } from '../../../app/usage-error.js';
+import type { History } from '../../../history/history.js';
 import { isFromOtherRelease } from '../../../history/revision.js';
 import { traitsOf } from '../../../history/traits.js';
 import { parseDuration } from '../../../hosts/node-api/duration.js';
@@ -16,6 +17,7 @@ import { membersOf } from '../../clusters/members/section.js';
 import { type InspectedRun, inspectInSimulation, type RunMoment } from '../../clusters/setup/inspect.js';
 import { INSPECTION_TIMEOUT } from '../../clusters/simulated/inspection.js';
 import { prepareSimulatedMembers } from '../../clusters/testbed/members-setup.js';
+import { debugNode } from './debug-node.js';
 import { compareEvents } from './replay.js';
 import type { RecordedRun } from './replay-with-programs.js';
 
@@ -23,6 +25,7 @@ export interface InspectionFlags {
   at?: string;
   exec?: string;
   on?: string;
+  inspect?: string;
 }
 
 export interface InspectionReport extends Pick<Inspection, 'stdout' | 'stderr'> {
@@ -39,20 +42,15 @@ export function inspectRun(
   { onNotice }: AppContext,
 ): InspectionReport {
   if (at === undefined || exec === undefined || exec.trim() === '')
-    throw new UsageError("--at and --exec go together, as in --at 42 --exec 'ls -l' --on n1.");
+    throw new UsageError(
+      "--at and --exec go together, as in --at 42 --exec 'ls -l' --on n1. For a node, use --at 42 --inspect n1.",
+    );
   const moment = parseMoment(at);
   if (!traitsOf(scenario.definition.spec).allowsInspection)
     throw new UsageError(`--exec needs a system with members, and ${scenario.system} has none.`);
-  if (recorded !== undefined && recorded.history.header.host !== 'sim')
-    throw new UsageError('--exec needs a simulated run, because only that repeats. Run the scenario with --sim.');
-  if (recorded !== undefined && isFromOtherRelease(recorded.history.header))
-    throw new UsageError(
-      'another release recorded this history, so its events would have other numbers and times. Run "replay" without --at, and inspect the history that it writes.',
-    );
+  ensureReachable(recorded?.history, moment, at, '--exec');
   const names = planMembers(membersOf(scenario)!).map(({ name }) => name);
   if (on !== undefined && !names.includes(on)) throw unknownValueError('member', on, names);
-  if (recorded !== undefined && 'event' in moment && moment.event >= recorded.history.length)
-    throw new UsageError(`--at ${at}: the last event of the history is #${recorded.history.length - 1}.`);
 
   prepareSimulatedMembers([scenario], onNotice);
   const prepared = createProgramPreparer(onNotice)(scenario, { kind: 'sim' });
@@ -81,6 +79,35 @@ export function inspectRun(
   ];
   if (run.inspection.code !== 0) return { stdout, stderr, notes, code: EXIT.notAsExpected };
   return { stdout, stderr, notes, code: divergence === undefined ? EXIT.asExpected : EXIT.undecided };
+}
+
+/** Repeats a run, and stops the node of `--inspect` at `--at`. Returns the exit code. Throws UsageError or NotSimulableError. */
+export function debugRun(
+  scenario: Scenario,
+  history: History | undefined,
+  { at, inspect }: InspectionFlags,
+  context: AppContext,
+): number {
+  if (at === undefined)
+    throw new UsageError(`--inspect needs the event at which to stop, as in --at 42 --inspect ${inspect}.`);
+  if (membersOf(scenario) !== undefined)
+    throw new UsageError(`--inspect needs a system of nodes, and ${scenario.system} has members. Use --exec.`);
+  const moment = parseMoment(at);
+  ensureReachable(history, moment, at, '--inspect');
+  const prepared = createProgramPreparer(context.onNotice)(scenario, { kind: 'sim' });
+  return debugNode(prepared, history, moment, inspect!, context);
+}
+
+function ensureReachable(history: History | undefined, moment: RunMoment, at: string, flag: string): void {
+  if (history === undefined) return;
+  if (history.header.host !== 'sim')
+    throw new UsageError(`${flag} needs a simulated run, because only that repeats. Run the scenario with --sim.`);
+  if (isFromOtherRelease(history.header))
+    throw new UsageError(
+      'another release recorded this history, so its events would have other numbers and times. Run "replay" without --at, and inspect the history that it writes.',
+    );
+  if ('event' in moment && moment.event >= history.length)
+    throw new UsageError(`--at ${at}: the last event of the history is #${history.length - 1}.`);
 }
 
 function parseMoment(text: string): RunMoment {

@@ -78,7 +78,7 @@ export async function replayWithPrograms(
   const wasSimulated = recorded.history.header.host === 'sim';
   const { out, pcap, nats, simulator, sim = wasSimulated && nats === undefined } = request;
   // The programs replace only the recorded ones, so the plan gets no overrides.
-  const { scenario, withheld } = withoutRecordedInheritance(withNamedPrograms(recorded, request));
+  const { scenario, withheld } = openReplayedScenario(recorded, request);
   const [planned] = planRuns([scenario], { out, pcap, nats, sim, simulator }, context);
   const { hostChoice } = planned;
   const hostFlags = wasSimulated && hostChoice.kind === 'sim' ? [] : hostChoiceFlags(hostChoice);
@@ -211,7 +211,18 @@ function describeWithheld(names: readonly string[]): string[] {
   ];
 }
 
-function withNamedPrograms(recorded: RecordedRun, request: ReplayOverrides): Scenario {
+/** Returns a history's scenario with the programs that the user named. Throws UsageError if one of the recorded ones has no replacement. */
+export function openReplayedScenario(
+  recorded: Pick<RecordedRun, 'history' | 'file' | 'system'>,
+  request: ReplayOverrides,
+) {
+  return withoutRecordedInheritance(withNamedPrograms(recorded, request));
+}
+
+function withNamedPrograms(
+  recorded: Pick<RecordedRun, 'history' | 'file' | 'system'>,
+  request: ReplayOverrides,
+): Scenario {
   const missing = describeMissingPrograms(recorded, request);
   if (missing !== undefined)
     throw new UsageError(`${recorded.file} was recorded with external programs, and ${missing}`);

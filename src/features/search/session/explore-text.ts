@@ -6,6 +6,7 @@ import { describeHostChoice } from '../../../app/run/host-choice.js';
 import { traitsOf } from '../../../history/traits.js';
 import { escapeTerminal } from '../../../report/escape.js';
 import { type ExplanationStep, isExplainedByTraffic } from '../../../report/explanation/step.js';
+import { formatNodeStates } from '../../../report/node-states.js';
 import { OUTCOME_LABELS } from '../../../report/outcome.js';
 import { formatExpectedVerdict, type Report } from '../../../report/report.js';
 import {
@@ -34,7 +35,7 @@ import {
 } from './explore-report.js';
 import { formatKnownFailures } from './known-failures.js';
 import { formatRerun, formatShrunkFile, formatShrunkParts } from './shrink-report.js';
-import { explainShrunkScenario } from './shrunk-cause.js';
+import { explainShrunkScenario, nodeStatesOfShrunk } from './shrunk-cause.js';
 
 /** Leaves room for a notice, or for the progress that a slow search prints to a log. */
 const HEIGHT = SCREEN_HEIGHT - 1;
@@ -103,6 +104,8 @@ function buildScreen(report: ExploreReport, layout: TextLayout): FailureScreen {
   const notes = printedException === undefined ? [] : [`Note: ${printedException}.`];
   const rerun = file ? formatRerun(file.path, flags, program) : rerunSeedCommand(report, seed);
   const steps = file ? explainShrunkScenario(file.shrunk).steps : findSteps(saved, rule);
+  // The states of a run belong to its first violation.
+  const savedStates = steps === saved?.explanations?.[0]?.steps ? saved.nodeStates : undefined;
   const { allowsInspection } = traitsOf(scenario.definition.spec);
   const replayArguments = file && allowsInspection ? [asPathArgument(file.path)] : saved && replayArgumentsOf(saved);
   return {
@@ -119,6 +122,7 @@ function buildScreen(report: ExploreReport, layout: TextLayout): FailureScreen {
     ],
     steps,
     tail: [
+      ...formatNodeStates(file ? nodeStatesOfShrunk(file.shrunk) : savedStates, layout),
       ...(report.needs?.get(rule) ?? []).flatMap(({ summary }) =>
         wrapOnTerminal('needs    ', 9, `${rule} ${summary}`, layout),
       ),

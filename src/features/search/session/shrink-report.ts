@@ -5,13 +5,14 @@ import type { OptionFlags } from '../../../app/options/run-request.js';
 import { formatOptions } from '../../../app/options/run-request.js';
 import { escapeTerminal } from '../../../report/escape.js';
 import { type ExplanationStep, isExplainedByTraffic } from '../../../report/explanation/step.js';
+import { formatNodeStates } from '../../../report/node-states.js';
 import { formatFailureScreen } from '../../../report/terminal/failure-screen.js';
 import { type TextLayout, wrapText } from '../../../report/terminal/layout.js';
 import { formatScenarioYaml } from '../../../scenario/yaml/writer.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { hasNativeNodes } from '../../simulators/native/native-nodes.js';
 import type { ShrunkFile } from '../shrink/scenario-file.js';
-import { explainShrunkScenario, formatShrunkCause } from './shrunk-cause.js';
+import { explainShrunkScenario, formatShrunkCause, nodeStatesOfShrunk } from './shrunk-cause.js';
 
 /** The steps and faults of a shrunk scenario are printed if they fit into this many lines. */
 const MAX_PRINTED_LINES = { verbose: 14, screen: 10 };
@@ -27,10 +28,13 @@ export function formatShrunkFile(
   const cause = explainShrunkScenario(file.shrunk);
   const head = [...formatShrunkParts(file, layout, cause.steps), ...wrapText('  ', 2, file.shrunk.summary, layout)];
   const rerun = `rerun    ${formatRerun(file.path, flags, program)}`;
-  if (layout.isVerbose !== true) return formatFailureScreen({ head, steps: cause.steps, tail: [rerun] }, layout);
+  const states = formatNodeStates(nodeStatesOfShrunk(file.shrunk), layout);
+  if (layout.isVerbose !== true)
+    return formatFailureScreen({ head, steps: cause.steps, tail: [...states, rerun] }, layout);
   return [
     ...head,
     ...formatShrunkCause(cause, layout),
+    ...states,
     `  file     ${escapeTerminal(file.path)}`,
     `  ${rerun}`,
     '',
@@ -99,6 +103,7 @@ export function shrunkFileToJson(file: ShrunkFile, flags: OptionFlags, program: 
     timedOut,
     kept: file.kept,
     cause,
+    nodeStates: nodeStatesOfShrunk(file.shrunk),
     again: formatRerun(path, flags, program),
   };
 }

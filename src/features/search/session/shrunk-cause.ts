@@ -1,5 +1,6 @@
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import { findingIdOf, selectsFinding } from '../../../../checkers/core/finding-id.js';
+import type { Verdict } from '../../../../checkers/core/verdict.js';
 import { nodeLogsOfRun, trafficOfRun } from '../../../app/reports/node-logs.js';
 import type { History } from '../../../history/history.js';
 import { type DepartingEvent, type Departure, findDeparture } from '../../../report/explanation/departure.js';
@@ -7,12 +8,14 @@ import { explainViolation } from '../../../report/explanation/explain.js';
 import { describeFaultEvent, labelFault } from '../../../report/explanation/fault-label.js';
 import type { ExplanationStep } from '../../../report/explanation/step.js';
 import { formatTimestamp } from '../../../report/format.js';
+import type { NodeStates } from '../../../report/node-states.js';
 import { formatExplanationSteps } from '../../../report/terminal/explanation-steps.js';
 import { type TextLayout, wrapText } from '../../../report/terminal/layout.js';
 import { firstViolationPerRule } from '../../../report/violations.js';
 import { formatFlow } from '../../../scenario/yaml/writer.js';
 import { joinWithAnd, truncateText } from '../../../support/format-text.js';
 import { pluralize } from '../../../support/pluralize.js';
+import { takeNodeStates } from '../replay/node-states.js';
 import { findUnfiredFaults, type RemovalTrial, type ScenarioPart } from '../shrink/necessity.js';
 import type { ShrunkScenario } from '../shrink/shrink.js';
 
@@ -29,12 +32,24 @@ type Removal = Pick<RemovalTrial, 'kind' | 'number' | 'result' | 'because'> & {
   unfired?: string[];
 };
 
+const takenStates = new WeakMap<History, NodeStates | undefined>();
+
+/** The first call repeats the run. */
+export function nodeStatesOfShrunk({ rule, evidence: { scenario, run } }: ShrunkScenario): NodeStates | undefined {
+  const history = run.log!;
+  if (!takenStates.has(history))
+    takenStates.set(history, takeNodeStates(scenario, history, findViolation(run.checks, rule).violation.events));
+  return takenStates.get(history);
+}
+
+function findViolation(checks: readonly Verdict[], rule: string) {
+  return firstViolationPerRule(checks).find((one) => selectsFinding(rule, findingIdOf(one.checker, one.violation)))!;
+}
+
 export function explainShrunkScenario({ rule, evidence }: ShrunkScenario): ShrunkCause {
   const { run, trials } = evidence;
   const history = run.log!;
-  const entry = firstViolationPerRule(run.checks).find((one) =>
-    selectsFinding(rule, findingIdOf(one.checker, one.violation)),
-  )!;
+  const entry = findViolation(run.checks, rule);
   const { explanation, story } = explainViolation(
     history,
     entry,

@@ -13,7 +13,7 @@ import { summarizeFindings } from '../search-result.js';
 import { explorationToJson } from '../session/explore-report.js';
 import { shrinkFailure } from '../session/shrink-failures.js';
 import { formatRerun, formatShrunkFile, formatShrunkParts, shrunkFileToJson } from '../session/shrink-report.js';
-import { explainShrunkScenario } from '../session/shrunk-cause.js';
+import { explainShrunkScenario, nodeStatesOfShrunk } from '../session/shrunk-cause.js';
 import type { ShrunkFile } from '../shrink/scenario-file.js';
 import { chooseFailureToShrink } from './choose-failure.js';
 import {
@@ -109,7 +109,8 @@ function describeSmallest(
   if ('problem' in file) return { source, finding: rule, note: `${rule} was not shrunk: ${file.problem}` };
   const { steps } = explainShrunkScenario(file.shrunk);
   const lines = formatShrunkParts(file, layout, steps);
-  const smallest = { summary: file.shrunk.summary, lines, steps, rerun: formatRerun(file.path, flags, program) };
+  const rerun = formatRerun(file.path, flags, program);
+  const smallest = { summary: file.shrunk.summary, lines, steps, rerun, nodeStates: nodeStatesOfShrunk(file.shrunk) };
   return { source, finding: rule, note: `shrunk   ${rule}: ${file.path}`, smallest };
 }
 

@@ -2,7 +2,7 @@ import { HANDLING_TIMER } from '../../../history/event.js';
 import type { Envelope } from '../../../hosts/node-api/envelope.js';
 import { integerIn, keyedRandom } from '../../../hosts/node-api/random.js';
 import { selectIncarnationStalls } from '../../../hosts/node-api/stalls.js';
-import type { IncarnationContext, SimulatedCode } from '../../../hosts/sim/incarnation.js';
+import type { IncarnationContext, QueryTopic, SimulatedCode } from '../../../hosts/sim/incarnation.js';
 import { truncateText } from '../../../support/format-text.js';
 import { createNativeKind, createServerKind } from '../native/machine.js';
 import { createAdapterKind } from './adapter-kind.js';
@@ -65,13 +65,13 @@ export function startLockstepNode(command: LinkCommand, context: LinkContext, bo
   let canStall = false;
   /** Whether the link has announced that it can simulate a full disk. */
   let canFillDisk = false;
+  let features: string[] | undefined;
   /** What caused the current step. See EventLine.handling. */
   let handling: number | undefined;
   /** When each stalled goroutine resumes, in virtual time. */
   let stallEnds: number[] = [];
 
   function begin(): void {
-    let features: string[] | undefined;
     // A link that cannot reset its process exits after each incarnation.
     while ((features = awaitFeatures(link, kind)) === undefined) link = acquireProcess(command);
     canStall = features.includes('stalls');
@@ -224,6 +224,8 @@ export function startLockstepNode(command: LinkCommand, context: LinkContext, bo
     isFailing: () => isApplying && isFailing,
     outputTail: output.log.tail,
     outputText: output.log.text,
+    canAnswer: (topic) => !hasEnded && isRunning && link.isUsable() && features?.includes(topic) === true,
+    query: (topic, argument) => queryLink(link, topic, argument),
     finishStartup: () => kind.finishStartup?.(),
     flushMappings: () => isFolderAhead() || flushMappings(),
     signal: (number) =>
@@ -261,6 +263,13 @@ function collectMappedStores(context: IncarnationContext, link: LinkProcess, kin
   files.applyStep(frames, ({ words }) => {
     throw new LinkError(`answered "flush" with "${words[0]}"`);
   });
+}
+
+/** Nothing that the program does meanwhile is applied. The answer is the last `log` frame. */
+function queryLink(link: LinkProcess, topic: QueryTopic, argument = ''): string | undefined {
+  const { frames, last } = link.step(['query', topic], Buffer.from(argument));
+  const isWaiting = last?.words[0] === 'idle' || last?.words[0] === 'block';
+  return isWaiting ? frames.findLast(({ words }) => words[0] === 'log')?.payload.toString() : undefined;
 }
 
 function isDiagnostic({ words }: Frame): boolean {

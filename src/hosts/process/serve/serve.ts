@@ -4,6 +4,7 @@ import { createMemoryDisk } from '../../node-api/memory-disk.js';
 import type { Message } from '../../node-api/message.js';
 import type { NodeProgram } from '../../node-api/program.js';
 import type { ConfigOf, NodeProtocol, UntypedProtocol } from '../../node-api/protocol.js';
+import { STATE_EVENT } from '../../node-api/state-event.js';
 import { createNodeRuntime, type NodeRuntime } from '../../node-runtime.js';
 import { EVENT_DEST } from '../batch.js';
 import { createFileDisk } from '../file-disk.js';
@@ -21,6 +22,15 @@ const CLOSE_TIMEOUT_MS = 1000;
 const USAGE = `This program is a node, which Touchstone starts. Pass its command to --node, as in:
   npx touchstone conform SYSTEM --node "COMMAND"
 To try it by itself, pipe messages into it: one JSON object on each line, beginning with init.`;
+
+interface ServeOptions {
+  /** Like `node.state`, for state that is kept outside the program's function. */
+  state?: () => unknown;
+}
+
+function offerState(describe: () => unknown): void {
+  (process as NodeJS.EventEmitter).removeAllListeners(STATE_EVENT).on(STATE_EVENT, describe);
+}
 
 /**
  * Runs `program` as this process's node, on NATS or stdio as the environment says, in real time or in a simulator. Call it
@@ -42,10 +52,12 @@ To try it by itself, pipe messages into it: one JSON object on each line, beginn
  */
 export function serve<Protocol extends NodeProtocol = UntypedProtocol>(
   program: NodeProgram<ConfigOf<Protocol>, Protocol>,
+  options?: ServeOptions,
 ): void;
 /** Runs a program that has a type for its configuration, and none for its messages. */
-export function serve<Config>(program: NodeProgram<Config>): void;
-export function serve(program: NodeProgram<never>): void {
+export function serve<Config>(program: NodeProgram<Config>, options?: ServeOptions): void;
+export function serve(program: NodeProgram<never>, { state }: ServeOptions = {}): void {
+  if (state !== undefined) offerState(state);
   let connection: ServedConnection | undefined;
   let isEnding = false;
 
@@ -113,6 +125,7 @@ function createServedRuntime(
       const timer = setTimeout(() => guard(action), ms);
       return { cancel: () => clearTimeout(timer) };
     },
+    offerState,
     now: () => Math.round(performance.now() * 1e6),
     // The simulators seed Math.random.
     fallbackSeed: Math.floor(Math.random() * 2 ** 32),
