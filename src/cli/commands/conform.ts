@@ -152,7 +152,7 @@ export async function printConformance(
   }
   const rerun = requestLastFailed(request, record.failures);
   if (flags.lastFailed) return perform(rerun, flags, record);
-  if (flags.watchRound === undefined) return perform(request, flags, record);
+  if (!flags.watchRound) return perform(request, flags, record);
 
   // This gives the first answer as soon as possible. Only the whole suite writes files, and reports a usage error.
   const quick = { ...rerun, failFast: true, shrink: false, saveFailures: undefined };

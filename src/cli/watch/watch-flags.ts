@@ -1,15 +1,14 @@
+import { text } from 'node:stream/consumers';
 import { type Command, Option } from 'commander';
+import { EXIT } from '../../app/exit-code.js';
 import type { CommandAction } from '../command-extension.js';
 import type { CliConsole } from '../console.js';
-
-/** What a round of `--watch` runs: what failed last and then everything, or only the former. */
-export type RoundScope = 'all' | 'failed';
 
 export interface WatchFlags {
   watch?: boolean;
   lastFailed?: boolean;
   /** Set in the process of one round. */
-  watchRound?: RoundScope;
+  watchRound?: boolean;
 }
 
 export function addWatchFlags(command: Command): void {
@@ -25,21 +24,21 @@ export function addWatchFlags(command: Command): void {
   command
     .addOption(watch.conflicts(['updateBaseline', 'external']))
     .addOption(lastFailed.conflicts(['updateBaseline', 'dryRun', 'input']))
-    .addOption(
-      new Option('--watch-round <scope>', 'run one round for the process that watches')
-        .choices(['all', 'failed'])
-        .hideHelp(),
-    );
+    .addOption(new Option('--watch-round', 'run one round for the process that watches').hideHelp());
 }
 
 /** Returns the action of a command that has those flags. */
 export function withWatchMode(command: Command, action: CommandAction<never>): CommandAction<WatchFlags> {
   return async (args, flags, console) => {
     const { watch, watchRound } = flags;
-    if (watchRound !== undefined)
-      return action(args, { ...flags, lastFailed: watchRound === 'failed' } as never, silenceWhenStopped(console));
     if (watch !== true) return action(args, flags as never, console);
-    return (await import('./watch-loop.js')).watchCommand(command, args, console);
+    if (watchRound !== true) return (await import('./watch-loop.js')).watchCommand(command, args, console);
+    // Until the round is due, this process must read none of the user's files.
+    const scope = await text(console.openInput!().stream);
+    if (scope === '') return EXIT.interrupted;
+    // The wait was no silence that a progress line should break.
+    console.err('');
+    return action(args, { ...flags, lastFailed: scope === 'failed' } as never, silenceWhenStopped(console));
   };
 }
 

@@ -1,6 +1,7 @@
 /**
  * `--watch` runs its command line once for each *round*, in a new process. No module, compiled file or worker of an earlier round can
- * then stand in for changed code, and nothing that the user's code does can end the watch.
+ * then stand in for changed code, and nothing that the user's code does can end the watch. That process is started in advance, and
+ * waits for its scope on standard input, so that a change does not wait for the start of Node.js.
  */
 
 import { spawn } from 'node:child_process';
@@ -14,10 +15,13 @@ import { compiledEntry } from '../../support/package-root.js';
 import { guardGroup, releaseGroup, signalGroup } from '../../support/process-groups.js';
 import { type CliConsole, createNotifier } from '../console.js';
 import { createFileWatcher, type FileChange } from './file-watcher.js';
-import type { RoundScope } from './watch-flags.js';
 import type { WatchInputs } from './watched-files.js';
 
+/** What a round of `--watch` runs: what failed last and then everything, or only the former. */
+type RoundScope = 'all' | 'failed';
+
 interface Round {
+  begin(scope: RoundScope): void;
   /** Resolves with the exit code, when the process has ended. */
   ended: Promise<number>;
   stop(): void;
@@ -69,6 +73,8 @@ export async function watchCommand(command: Command, args: readonly string[], co
   const outputs = [flags.out, flags.saveFailures].flatMap((folder) => (folder === undefined ? [] : resolve(folder)));
   const onError = (error: unknown) => notify(`Some changes may go unnoticed: ${Object(error).message}`);
   const watcher = createFileWatcher(listInputs(command, args), outputs, onChanges, onError);
+  const stopMs = STOP_MS[flags.sim ? 'simulated' : 'real'];
+  let next = prepareRound(command, stopMs);
   const stopReadingKeys = readKeys(console, onKey);
 
   async function runRounds(signal: AbortSignal): Promise<number> {
@@ -82,9 +88,11 @@ export async function watchCommand(command: Command, args: readonly string[], co
       if (due !== '') console.err(`\n${'─'.repeat(10)} ${escapeTerminal(`RERUN  ${due}`)}\n\n`);
       due = undefined;
       lastCode = EXIT.interrupted;
-      round = startRound(command, scope, STOP_MS[flags.sim ? 'simulated' : 'real']);
+      round = next;
+      round.begin(scope);
       const [code] = await Promise.all([round.ended, watcher.refresh()]);
       round = undefined;
+      next = prepareRound(command, stopMs);
       if (due !== undefined) continue;
       lastCode = code;
       const mode = scope === 'failed' ? ', to rerun only the failures' : '';
@@ -97,7 +105,8 @@ export async function watchCommand(command: Command, args: readonly string[], co
     return await console.interruptible(runRounds);
   } finally {
     stopReadingKeys?.();
-    await watcher.close();
+    next.stop();
+    await Promise.all([next.ended, watcher.close()]);
   }
 }
 
@@ -125,12 +134,12 @@ function readKeys(console: CliConsole, onKey: (key: string) => void): (() => voi
   return () => void stream.off('data', onData).setRawMode(false).pause();
 }
 
-function startRound(command: Command, scope: RoundScope, stopMs: number): Round {
+function prepareRound(command: Command, stopMs: number): Round {
   const [name, ...rest] = command.parent!.args;
-  const child = spawn(process.execPath, [compiledEntry('src/cli/main.ts'), name, '--watch-round', scope, ...rest], {
+  const child = spawn(process.execPath, [compiledEntry('src/cli/main.ts'), name, '--watch-round', ...rest], {
     // In a group of its own, it gets no Ctrl-C from the terminal, and ends even if this process is killed.
     detached: true,
-    stdio: ['ignore', 'inherit', 'inherit'],
+    stdio: ['pipe', 'inherit', 'inherit'],
     // Python would reuse the bytecode of a file that changes twice within a second and keeps its size.
     env: { ...process.env, PYTHONDONTWRITEBYTECODE: '1' },
   });
@@ -146,6 +155,8 @@ function startRound(command: Command, scope: RoundScope, stopMs: number): Round 
     });
   });
   return {
+    // The process may have ended, which `ended` reports.
+    begin: (scope) => void child.stdin.on('error', () => {}).end(scope),
     ended,
     stop() {
       // Unlike the other signals, it stops a command without a message.
