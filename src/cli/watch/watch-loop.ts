@@ -74,8 +74,9 @@ export async function watchCommand(command: Command, args: readonly string[], co
   const onError = (error: unknown) => notify(`Some changes may go unnoticed: ${Object(error).message}`);
   const watcher = createFileWatcher(listInputs(command, args), outputs, onChanges, onError);
   const stopMs = STOP_MS[flags.sim ? 'simulated' : 'real'];
-  let next = prepareRound(command, stopMs);
+  // Node.js restores at its exit the terminal's mode of its start, so every round must begin and end while keys are read.
   const stopReadingKeys = readKeys(console, onKey);
+  let next = prepareRound(command, stopMs);
 
   async function runRounds(signal: AbortSignal): Promise<number> {
     signal.addEventListener('abort', () => quit(EXIT.interrupted));
@@ -104,9 +105,8 @@ export async function watchCommand(command: Command, args: readonly string[], co
   try {
     return await console.interruptible(runRounds);
   } finally {
-    stopReadingKeys?.();
     next.stop();
-    await Promise.all([next.ended, watcher.close()]);
+    await Promise.all([next.ended, watcher.close()]).finally(stopReadingKeys);
   }
 }
 
