@@ -13,7 +13,7 @@ import { formatTimestamp } from '../../../report/format.js';
 import { discardLaunchedProcesses } from '../../../run/launcher.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import type { RunMoment } from '../../clusters/setup/inspect.js';
-import { findFirstDifference, type RepeatedRun, withRepeatedRun } from './repeat-run.js';
+import { findFirstChangedEvent, type RepeatedRun, withRepeatedRun } from './repeat-run.js';
 
 /** Stops `node` for a debugger, and lets the run go on to its end afterwards. Returns the exit code. Throws UsageError or NotSimulableError. */
 export function debugNode(
@@ -87,7 +87,7 @@ function findStep(scenario: Scenario, history: History | undefined, moment: RunM
     const isOutput = v === 'node' || v === 'disk' || ['send', 'garbled', 'exit'].includes(k);
     const isOwn = isOutput && own.processes[own.process[moment.event]]?.participant === node;
     const step = Math.max(0, isOwn || !hasLater ? before - 1 : before);
-    return { step, difference: history && findFirstDifference(history, own, moment.event) };
+    return { step, difference: history && findFirstChangedEvent(history, own, moment.event) };
   }
   return withRepeatedRun<{ step: number; difference?: number | undefined }>(scenario, choose, onStep);
 }

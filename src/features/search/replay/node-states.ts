@@ -7,7 +7,7 @@ import { maskData } from '../../../history/output-masking.js';
 import type { NodeStates } from '../../../report/node-states.js';
 import { hasHostablePrograms } from '../../../run/launcher.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { findFirstDifference, withRepeatedRun } from './repeat-run.js';
+import { findFirstChangedEvent, withRepeatedRun } from './repeat-run.js';
 
 const MAX_NODES = 4;
 
@@ -46,7 +46,7 @@ export function takeNodeStates(
         return { node, ...(answer === undefined ? { error: 'it did not return' } : maskData(JSON.parse(answer))) };
       });
       if (nodes.length === 0) return undefined;
-      return findFirstDifference(history, run.readHistory(), event) === undefined ? { event, nodes } : undefined;
+      return findFirstChangedEvent(history, run.readHistory(), event) === undefined ? { event, nodes } : undefined;
     });
   } catch {
     // The failure stands without the states.

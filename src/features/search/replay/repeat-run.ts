@@ -50,7 +50,7 @@ export function withRepeatedRun<Result>(
 }
 
 /** Returns the first event up to `last` in which two histories differ. */
-export function findFirstDifference(recorded: History, repeated: History, last: number): number | undefined {
+export function findFirstChangedEvent(recorded: History, repeated: History, last: number): number | undefined {
   const describe = (one: History, row: number) => row < one.length && `${one.time[row]} ${one.bodyText(row)}`;
   for (let row = 0; row <= last; row++) if (describe(recorded, row) !== describe(repeated, row)) return row;
   return undefined;

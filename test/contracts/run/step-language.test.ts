@@ -1,7 +1,7 @@
-import { parseScenario } from '../../scenario/parse.js';
-import { checkRun } from '../check-run.js';
-import { parseRecordedScenario, SCENARIO_CONTEXT } from '../open-scenario.js';
-import { checkInSimulation } from '../simulate-in-memory.js';
+import { checkRun } from '../../../src/run/check-run.js';
+import { parseRecordedScenario, SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
+import { checkInSimulation } from '../../../src/run/simulate-in-memory.js';
+import { parseScenario } from '../../../src/scenario/parse.js';
 
 const parse = (text: string) => parseScenario(text, 'x.yaml', SCENARIO_CONTEXT);
 
