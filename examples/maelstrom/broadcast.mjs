@@ -14,7 +14,7 @@ function learn(message, from) {
   for (const neighbor of neighbors) if (neighbor !== from) enqueue(neighbor, message);
 }
 
-serve({
+const handlers = {
   topology({ topology }) {
     const [hub] = node.ids;
     if (process.argv.includes('--follow-topology')) neighbors = topology[node.id];
@@ -25,4 +25,6 @@ serve({
     for (const message of items) learn(message, src);
   },
   read: () => ({ messages: bug === 'repeats' ? [...messages, ...messages] : [...messages] }),
-});
+};
+
+serve(handlers, { state: () => ({ messages }) });

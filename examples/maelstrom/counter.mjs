@@ -7,7 +7,7 @@ const enqueue = createOutbox('merge');
 const shares = new Map();
 const shareOf = (id) => shares.get(id) ?? { version: 0, sum: 0 };
 
-serve({
+const handlers = {
   add({ delta }) {
     const { version, sum } = shareOf(node.id);
     shares.set(node.id, { version: version + 1, sum: sum + delta });
@@ -21,4 +21,6 @@ serve({
     const counted = bug === 'counts-twice' ? [node.id, ...node.ids] : node.ids;
     return { value: counted.reduce((total, id) => total + shareOf(id).sum, 0) };
   },
-});
+};
+
+serve(handlers, { state: () => ({ shares }) });

@@ -6,7 +6,7 @@ const bug = plantedBug('skips-first-node', 'invents');
 const enqueue = createOutbox('merge');
 const elements = new Set(bug === 'invents' ? [-1] : []);
 
-serve({
+const handlers = {
   add({ element }) {
     elements.add(element);
     for (const peer of peers()) if (bug !== 'skips-first-node' || peer !== node.ids[0]) enqueue(peer, element);
@@ -15,4 +15,6 @@ serve({
     for (const element of items) elements.add(element);
   },
   read: () => ({ value: [...elements] }),
-});
+};
+
+serve(handlers, { state: () => ({ elements }) });

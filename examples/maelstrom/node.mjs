@@ -58,8 +58,13 @@ export async function readOr(service, key, initial) {
   }
 }
 
-/** Serves requests. A handler gets the body and the sender, and returns the fields of the reply or throws an RpcError. */
-export function serve(handlers) {
+/**
+ * Serves requests. A handler gets the body and the sender, and returns the fields of the reply or throws an RpcError.
+ * The report of a simulated failure shows what `state` returns.
+ */
+export function serve(handlers, { state } = {}) {
+  if (state) process.on('touchstone:state', state);
+
   async function handle({ type, ...body }, src) {
     if (type === 'init') Object.assign(node, { id: body.node_id, ids: body.node_ids });
     else if (!Object.hasOwn(handlers, type)) throw new RpcError(ERRORS.notSupported, `unknown request ${type}`);

@@ -8,7 +8,7 @@ const enqueue = createOutbox('replicate');
 const registers = new Map();
 let clock = 0;
 
-serve({
+const handlers = {
   async txn({ txn }) {
     const stamp = { time: ++clock, by: node.id };
     const writes = new Map();
@@ -31,4 +31,6 @@ serve({
       }
     }
   },
-});
+};
+
+serve(handlers, { state: () => ({ clock, registers }) });

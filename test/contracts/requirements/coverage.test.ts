@@ -40,7 +40,9 @@ const LINKS_WITH_BUGS = Object.entries(BANK_SYSTEMS).flatMap(([name, bank]) =>
 function listExpectedCodes({ steps = [] }: Scenario): number[] {
   const allowed = steps.flatMap(listStepOperations).flatMap(({ expect = [] }) => expect);
   const rules = allowed.flatMap((one) => ('values' in one ? (one.values.code ?? []) : []));
-  return rules.flatMap((rule) => ('equals' in rule ? [rule.equals] : 'oneOf' in rule ? rule.oneOf : []).map(Number));
+  return rules
+    .flatMap((rule) => ('oneOf' in rule ? rule.oneOf : [rule]))
+    .flatMap((rule) => ('equals' in rule ? Number(rule.equals) : []));
 }
 
 describe.each(Object.entries(BANK_SYSTEMS))('%s', (name, bank) => {
