@@ -39,6 +39,8 @@ export interface WorkerPoolOptions<Task, TaskResult, Interim = TaskResult> {
   isHosting?: boolean;
   /** Whether tasks may run in real time. If this process dies, their workers are left to stop what they have started. */
   isRealTime?: boolean;
+  /** Whether a worker keeps something running until it ends, such as servers, so that it must not be passed on. */
+  isPrivate?: boolean;
   /** Returns the next task, or undefined if none is left. A promise must resolve when `signal` is aborted. */
   next(): Task | undefined | Promise<Task | undefined>;
   onResult(result: TaskResult, task: Task): void;
@@ -266,7 +268,8 @@ export async function runWorkerPool<Task extends object, TaskResult, Interim = T
       else throw new Error(`a worker process that runs scenarios exited with ${reply.cause}`);
     }
     if (child === undefined) return;
-    if (spareScopes === 0 || options.isRealTime || isStopped() || !children.delete(child)) return dismiss(child);
+    const isSpare = spareScopes > 0 && !options.isRealTime && !options.isPrivate && !isStopped();
+    if (!isSpare || !children.delete(child)) return dismiss(child);
     spares.set(child, kind);
   }
 

@@ -71,6 +71,9 @@ export async function runInWorkers(sink: RunSink, jobs: number, context: AppCont
       signal,
       killSignal: 'SIGINT',
       isRealTime: !areSimulated,
+      isPrivate: tasks.some(({ index, scenario }) =>
+        listPerformers({ scenario, isSimulated: true, hooks: sink.sharingOf(index) }).some(({ close }) => close),
+      ),
       isHosting: programsByIndex.size > 0,
       next: () => repetitions.shift() ?? takeTask(),
       onInterimResult(news) {
