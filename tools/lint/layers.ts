@@ -52,7 +52,7 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   'src/features': ['src', 'checkers', 'specs'],
   // The verifier must not share code with the checkers, or one bug could affect both.
   'src/features/logs/verify': BASE,
-  links: ['src/support', 'src/hosts', 'src/features/simulators'],
+  links: ['src/support', 'src/history/event.ts', 'src/history/json', 'src/hosts', 'src/features/simulators'],
 };
 
 /** The parts of the service path. Each may import only the earlier ones. */
