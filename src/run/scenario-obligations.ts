@@ -204,7 +204,7 @@ export function listExpectations(
   const others = [...places].map(expectationAt);
   return [
     ...unmet.map(violateExpectation),
-    ...unchecked.map((where) => expectationAt(where).open(why)),
+    ...unchecked.map((where) => obligate('effect', `the order at ${where} is checked`, where).open(why)),
     ...others.map((one) => (stopped === undefined ? one.met() : one.note(stopped, { isQuiet: true }))),
   ];
 }

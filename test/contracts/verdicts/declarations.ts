@@ -54,7 +54,8 @@ export const DECLARATIONS: readonly Declaration[] = [
     'scenario matrix requirements seed host revision generated digest network simulator recorded',
   ],
   ['scenario', ['expectation'], 'emits'],
-  ['scenario.emits', ['expectation'], 'expect count inOrder'],
+  ['scenario.emits', ['expectation'], 'expect count'],
+  ['scenario.emits', ['expectation', 'effect'], 'inOrder'],
   ['scenario.emits', 'setting', 'per requirement'],
   ['scenario.emits scenario.emits.inOrder', 'setting', 'message from to event node having'],
   [
@@ -244,7 +245,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   ['bench', ['workload'], '--reshard --clients'],
   ['bench', ['workload'], '--cross-shard --read-only'],
   ['conform', 'own-exit-code', '--baseline --update-baseline'],
-  ['replay', 'own-exit-code', '--exec'],
+  ['replay', 'own-exit-code', '--exec --inspect'],
   ['selftest', 'own-exit-code', '--checker --level'],
 
   // Settings of several commands
