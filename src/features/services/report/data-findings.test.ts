@@ -41,7 +41,8 @@ const listGaps = ([{ report }]: ConformanceRun[]) => listGapLines(listRunGaps(re
 
 function apply(text: string, run: ConformanceRun) {
   const baseline = parseBaseline(`# derived suite 3\n${text}\n`, 'shop');
-  const { code, notes: output, isExcused } = compareWithBaseline(baseline, { runs: [run] });
+  const { code, newGaps, notes, isExcused } = compareWithBaseline(baseline, { runs: [run] });
+  const output = newGaps.map((line) => `not in the baseline: ${line}\n`).join('') + notes;
   const junit = renderJunit([run.report], [], undefined, isExcused);
   return { code, output, failures: junit.match(/(?<=<(?:failure|error) type=")[^"]+/g) ?? [] };
 }
