@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 import { copyLazyJsonFields, createLazyJson, lazyJsonText } from './lazy-json.js';
 
-test('a copy of any object is what JSON makes of it', () => {
+test('a copy of any object is what JSON makes of it', async () => {
   const values = fc.anything({ withDate: true, withMap: true, withBoxedValues: true, withSparseArray: true });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.dictionary(fc.oneof(fc.string(), fc.constant('__proto__')), values), (fields) => {
       const json = createLazyJson(fields);
       expect(copyLazyJsonFields(json)).toEqual(JSON.parse(JSON.stringify(fields)));
