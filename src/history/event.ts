@@ -33,6 +33,7 @@ export const EVENT_KINDS = {
     'link',
     'nospace',
     'attribute',
+    'cached',
   ],
   run: [
     'start',

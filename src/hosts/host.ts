@@ -24,7 +24,8 @@ export interface Host {
   /**
    * Ends an incarnation; the listener's `exited` follows. `stop` requests a clean exit and kills the node after two
    * seconds. `kill` crashes it at exactly this point in its execution, and `kill soon` at some point shortly after.
-   * With `losesPower`, a simulated disk loses unsynced writes even if the system does not tolerate that.
+   * If `losesPower` is true, a simulated disk loses unsynced writes even if the system does not tolerate that. If it is false,
+   * they stay in the cache.
    */
   end(node: string, incarnation: number, how: 'stop' | 'kill' | 'kill soon', losesPower?: boolean): void;
   /** Suspends or resumes an incarnation. It keeps all its state. */

@@ -11,6 +11,4 @@ export const ACCEPTED_SURVIVORS: Readonly<Record<string, string>> = {
     'A second start replays the same log on the same initial balances.',
   'bank/javascript/node.mjs: y }); } function start(init) { «id = init.node_id;» → «;»':
     'The primary then forwards requests to itself, and the sender of a message is taken from its pipe.',
-  "bank/javascript/node.mjs: saved).lastIndexOf('\\n') + 1); «fsyncSync(logFile);» → «;»":
-    'A bug that the suite misses. It needs a crash between a write and its sync, a read, and then a power loss before the next write.',
 };

@@ -58,6 +58,8 @@ export interface ObservedDisk {
   /** The last synced write, and the sync event that covered it. */
   synced: number;
   sync?: number;
+  /** The last event at which a crash left the unsynced writes in the cache. */
+  cached: number;
 }
 
 export type ObservedDisks = ReturnType<typeof observeDisks>;
@@ -78,6 +80,8 @@ export function observeDisks(history: History, counts: { writes: number }) {
   const disks = new Map<string, ObservedDisk>();
   const kinds = history.kinds.map(({ v, k }) => (v === 'disk' ? k : ''));
   const ends = incarnationEndKindsOf(history);
+  /** The disks whose incarnation has just been killed without a power loss. */
+  const keepingCache = new Set<ObservedDisk>();
   const diskOf = (node: string) => getOrCreate(disks, node, createDisk);
 
   /** Returns the file that a disk event concerns. */
@@ -144,7 +148,11 @@ export function observeDisks(history: History, counts: { writes: number }) {
     const isIncarnationEnd = ends.has(history.kind[row]);
     if (kind === '' && !isIncarnationEnd) return;
     const disk = diskOf(nodeAt(history, row));
-    if (isIncarnationEnd) return onIncarnationEnd(disk);
+    if (isIncarnationEnd) return keepingCache.delete(disk) ? undefined : onIncarnationEnd(disk);
+    if (kind === 'cached') {
+      disk.cached = row;
+      return void keepingCache.add(disk);
+    }
     const body = history.body(row);
     if (kind === 'undone') return void disk.changes.splice(-Number(body.changes));
     const file = fileAt(row);
@@ -177,6 +185,12 @@ export function relyOnWriteAfter(disk: ObservedDisk, since: number): boolean {
     disk.lastDurable = Math.max(disk.lastDurable, file.lastDurable);
   }
   return disk.lastDurable > since;
+}
+
+/** Whether the node can read changes of an earlier incarnation that are not durable yet. */
+export function hasCachedChanges({ files, changes, cached }: ObservedDisk): boolean {
+  const pending = [changes, ...[...files.values()].map(({ unsynced }) => unsynced)];
+  return pending.some((list) => list.length > 0 && list[0].row < cached);
 }
 
 /** Whether a crash would bring a new file back under its first name. */
@@ -213,6 +227,7 @@ function createDisk(): ObservedDisk {
     reliedOn: new Set(),
     wasSynced: new Map(),
     synced: NEVER,
+    cached: NEVER,
   };
 }
 

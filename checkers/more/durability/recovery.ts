@@ -6,7 +6,7 @@ import { type ReportedPosting, reportedPostingsOf } from '../../analysis/posting
 import { hasMovedSince } from '../../analysis/transfer-groups.js';
 import { transferRequestsOf } from '../../analysis/transfer-requests.js';
 import { type Explanation, type FindingsBuilder, step } from '../../core/findings.js';
-import { type ObservedDisks, WRITE_KINDS } from './disks.js';
+import { hasCachedChanges, type ObservedDisks, WRITE_KINDS } from './disks.js';
 
 /** The latest balance change of each account. */
 type LatestChanges = Map<string, ReportedPosting>;
@@ -74,7 +74,9 @@ export function createRecoveryCheck(findings: FindingsBuilder, disks: ObservedDi
       ]);
     }
     checkMissingChanges(process, recovery, known, row);
-    keepLatest(recovered(participant), posted[process], recovery.firstDelivery ?? row);
+    // What it has read only from the cache, a power loss may still take.
+    if (!hasCachedChanges(disks.diskOf(participant)))
+      keepLatest(recovered(participant), posted[process], recovery.firstDelivery ?? row);
   }
 
   function checkMissingChanges(process: number, { truncation }: Recovery, known: LatestChanges, row: number): void {

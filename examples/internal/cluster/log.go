@@ -41,6 +41,8 @@ func openLog() (recovered []record, write func(record)) {
 		intact += len(line)
 	}
 	must(file.Truncate(int64(intact)))
+	// The previous incarnation may have been killed between a write and its sync.
+	must(file.Sync())
 	return recovered, func(change record) {
 		data, err := json.Marshal(change)
 		must(err)

@@ -24,6 +24,7 @@ import type { EventQueue } from './event-queue.js';
  *
  * - `none`: every change survives. A node's changes become durable. A member's stay in the cache, where a later power
  *   loss finds them. This is an exit, the crash of a member, and that of a node whose system has `powerLoss: false`.
+ * - `none yet`: a node's changes stay in the cache too. This is a crash with `keepsCache`.
  * - `anything`: a random prefix of the unsynced directory changes survives. Each file keeps a random prefix of its unsynced
  *   writes, or is torn: it keeps any subset of its pages or sectors. This is every other crash of a node. specs/README.md
  *   states it for the authors of nodes.
@@ -33,7 +34,7 @@ import type { EventQueue } from './event-queue.js';
  *
  * While `bit-flip` is active, a crash also flips bits of what survives.
  */
-export type DiskLoss = 'none' | 'anything' | 'data';
+export type DiskLoss = 'none' | 'none yet' | 'anything' | 'data';
 
 export interface DiskOptions {
   /** True for a member's disk. See SimulatorOptions.keepsCache. */
@@ -175,6 +176,7 @@ export function createSimulatedDisk(
     const key = stream ?? crashes;
     if (losesAnything) damage.loseAnything(key);
     else if (loss === 'data') damage.loseData(key);
+    else if (loss === 'none yet' && !isCorrupted) recordEvent(incarnation, 'cached', {});
     else if (isCorrupted || !keepsCache) writeBack();
     if (isCorrupted) damage.flipBits(key);
     syncs.abandon();

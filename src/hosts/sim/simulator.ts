@@ -202,9 +202,9 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
 
   /** Ends an incarnation without warning. */
   function crash(node: string, instance: SimulatedNode): void {
-    const losesPower = options.powerLoss !== false || instance.losesPower === true;
+    const losesPower = instance.losesPower ?? options.powerLoss !== false;
     if (!remove(node, instance, losesPower)) return;
-    machineOf(node).disk.end(losesPower ? 'anything' : 'none');
+    machineOf(node).disk.end(losesPower ? 'anything' : instance.losesPower === false ? 'none yet' : 'none');
     const status = { code: null, signal: 'SIGKILL', planned: true };
     queue.schedule(queue.now(), () => listener.exited(node, instance.incarnation, status));
   }
@@ -226,7 +226,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
     end(node, incarnation, how, losesPower) {
       const instance = running.get(node);
       if (instance?.incarnation !== incarnation) return;
-      instance.losesPower ||= losesPower;
+      instance.losesPower ??= losesPower;
       if (how === 'kill') return crash(node, instance);
       if (how === 'kill soon') return instance.scheduler.crashSoon();
       // Its own reply has ended the run, and its exit comes next.
@@ -286,6 +286,6 @@ interface SimulatedNode {
   code: SimulatedCode;
   scheduler: NodeScheduler;
   hasDiskError: boolean;
-  /** Set once a power loss has been ordered. The crash may follow a few calls later. */
+  /** Set once a fault has decided it. The crash may follow a few calls later. */
   losesPower?: boolean | undefined;
 }

@@ -100,8 +100,9 @@ function describeLoss(history: History, rows: readonly number[], truncation: num
     sum('torn', 'zeros') > 0 && `has zeros in place of ${pluralize(sum('torn', 'zeros'), 'appended byte')}`,
     undone > 0 && `loses ${pluralize(undone, 'directory change')} (such as a new file with its writes)`,
     count('flipped') > 0 && `has ${pluralize(count('flipped'), 'flipped bit')}`,
+    count('cached') > 0 && 'leaves its unsynced writes in the cache',
     writes > 0 &&
-      lost + undone + count('torn') + count('flipped') === 0 &&
+      lost + undone + count('torn') + count('flipped') + count('cached') === 0 &&
       (truncation === undefined
         ? 'loses no write'
         : `keeps the truncation${formatFileSuffix([history.body(truncation)])}`),

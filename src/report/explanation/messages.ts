@@ -9,7 +9,7 @@ const SEARCH_RADIUS = 200;
 /** Copies that are further apart in time are retries, not a broadcast. */
 const MAX_BROADCAST_NS = 10e6;
 
-const CRASH_DAMAGE = new Set(['lost', 'torn', 'flipped', 'undone'].map((k) => `disk ${k}`));
+const CRASH_DAMAGE = new Set(['lost', 'torn', 'flipped', 'undone', 'cached'].map((k) => `disk ${k}`));
 
 /** What became of one sent message. */
 export interface SendOutcome {

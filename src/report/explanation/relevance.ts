@@ -45,7 +45,9 @@ export const MAX_SCRIPTED_OPERATIONS = 10;
 const MAX_MENTIONS = 3;
 const INTERNAL_KINDS = new Set(Object.values(NODE_KINDS).map((k) => `node ${k}`));
 /** Disk events that destroy or refuse data. The others are routine. */
-const DISK_DAMAGE = new Set(['lost', 'torn', 'flipped', 'failed', 'nospace', 'undone'].map((k) => `disk ${k}`));
+const DISK_DAMAGE = new Set(
+  ['lost', 'torn', 'flipped', 'failed', 'nospace', 'undone', 'cached'].map((k) => `disk ${k}`),
+);
 
 /**
  * Scores the events around a violation's witness. An event matters if it is about the same transaction, slot or key, if

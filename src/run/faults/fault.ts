@@ -129,8 +129,8 @@ export interface GeneratedFault {
  * and `start` also apply to clients.
  */
 export type NodeAction =
-  /** With `losesPower`, the disk loses unsynced writes, whatever the system tolerates. `stream` selects which a member loses. */
-  | { do: 'kill' | 'start' | 'pause' | 'resume'; node: string; losesPower?: true; stream?: number }
+  /** `losesPower` decides whether the disk loses unsynced writes, whatever the system tolerates. `stream` selects which a member loses. */
+  | { do: 'kill' | 'start' | 'pause' | 'resume'; node: string; losesPower?: boolean; stream?: number }
   | ({ do: 'machine' } & MachineChange)
   /** An undefined `skew` restores the correct time. */
   | { do: 'clock'; node: string; skew: ClockSkew | undefined }

@@ -130,7 +130,11 @@ export const DECLARATIONS: readonly Declaration[] = [
   [under(TIMED_FAULTS, 'random'), 'setting', 'rate every of for'],
   [RANDOM_FAULTS, ['workload'], `${FAULT_NAMES} action replace`],
   [RANDOM_FAULTS, 'setting', 'weight'],
-  [FAULTS, 'setting', 'overtake copies by drop clients probability bits to after nth every on rolling resetAfter'],
+  [
+    FAULTS,
+    'setting',
+    'overtake copies by drop clients probability bits to after nth every on rolling resetAfter keepsCache',
+  ],
   [TIMED_FAULTS, 'setting', 'from'],
   [under(FAULTS, 'partition'), 'setting', 'oneWay isolate ring majorities third bridge majority minority'],
   [under(FAULTS, 'skew'), 'setting', 'node by drift'],
