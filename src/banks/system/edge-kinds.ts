@@ -11,6 +11,7 @@ export const EDGE_KINDS = [
   'sizes',
   'lost-replies',
   'long-run',
+  'recovery',
   'outcomes',
   'dump-after',
 ] as const;

@@ -2,7 +2,7 @@
  * Derives the edge scenarios of a bank or a system file from its operations, their meanings and schemas, and the marks of its
  * specification. They depend on nothing else, so a name always stands for the same scenario.
  *
- * Each varies one thing that ordinary workloads leave alone. It assumes only what the node protocol or a mark states. A node may
+ * Each varies one thing that ordinary workloads leave alone, and some then add crashes. It assumes only what the node protocol or a mark states. A node may
  * answer an unusual request with an error, but a wrong result is found by the system's checks, as in any run.
  */
 
@@ -12,6 +12,7 @@ import type { EdgeSetup, System } from '../../banks/system/system.js';
 import { REVISION } from '../../history/revision.js';
 import { createEdgeBasis, type Edge, type EdgeBasis, type EdgeOptions, type Fields } from './basis.js';
 import { rejectInvalidRequests } from './invalid-requests.js';
+import { interruptRecovery } from './restarts.js';
 import { loseReplies, repeatRequests, runLong, useOtherSize } from './unusual-loads.js';
 import {
   addUnknownFields,
@@ -43,6 +44,7 @@ const VARIATIONS: readonly ((basis: EdgeBasis) => Edge[])[] = [
   useLargeNumbers,
   startFromZero,
   useOddIds,
+  interruptRecovery,
   retryLate,
   repeatRequests,
   repeatInit,

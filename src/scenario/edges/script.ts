@@ -28,7 +28,10 @@ export interface Script {
   move(move: Move, options?: StepOptions): string;
   /** Calls each operation of the mix once at a node, the updates first. A ledger moves one coin. */
   round(at: string, drawing: Drawing, options?: StepOptions): void;
-  /** Ends the script with a read of each account, and returns the keys of its scenario. */
+  /** Waits until restarted nodes can serve requests again. */
+  warmUp(): void;
+  readAccounts(): void;
+  /** Returns the keys of a scenario that has the steps so far, and then a read of each account. */
   finish(): Fields;
 }
 
@@ -36,10 +39,22 @@ export function createScript(basis: EdgeBasis, initialBalance = 10): Script {
   const { isExact, warmUpMs, contacts } = basis;
   const ledger = findLedger(basis);
   const model = ledger && createBalanceModel(ledger, initialBalance);
-  const steps: Fields[] = warmUpMs === 0 ? [] : [{ wait: `${warmUpMs}ms` }];
+  const warmUp: Fields[] = warmUpMs === 0 ? [] : [{ wait: `${warmUpMs}ms` }];
+  const steps = [...warmUp];
 
-  function call({ at, operation, args }: EdgeCall, keys: Fields = {}): void {
-    steps.push({ client: clientAt(basis, at), at, do: { [operation]: args }, ...keys });
+  function toStep({ at, operation, args }: EdgeCall, keys: Fields = {}): Fields {
+    return { client: clientAt(basis, at), at, do: { [operation]: args }, ...keys };
+  }
+
+  function call(one: EdgeCall, keys?: Fields): void {
+    steps.push(toStep(one, keys));
+  }
+
+  function listAccountReads(): Fields[] {
+    return Object.entries(model?.balances ?? {}).flatMap(([account, balance]) => {
+      const read = ledger!.read(account);
+      return read === undefined ? [] : toStep(read, isExact ? { expect: { balance } } : {});
+    });
   }
 
   function move(one: Move, { at = contacts[0], requirement, keys, isHurried }: StepOptions = {}): string {
@@ -63,13 +78,12 @@ export function createScript(basis: EdgeBasis, initialBalance = 10): Script {
       );
       for (const operation of others) call(drawCall(basis, operation, at, drawing), options.keys);
     },
+    warmUp: () => void steps.push(...warmUp),
+    readAccounts: () => void steps.push(...listAccountReads()),
     finish() {
-      for (const [account, balance] of Object.entries(model?.balances ?? {})) {
-        const read = ledger!.read(account);
-        if (read !== undefined) call(read, isExact ? { expect: { balance } } : {});
-      }
-      const finalState = isExact && model && { finally: { balances: model.balances } };
-      return { ...describeCluster(basis, ledger?.configure(initialBalance)), steps, ...finalState };
+      const finalState = isExact && model && { finally: { balances: { ...model.balances } } };
+      const cluster = describeCluster(basis, ledger?.configure(initialBalance));
+      return { ...cluster, steps: [...steps, ...listAccountReads()], ...finalState };
     },
   };
 }

@@ -16,6 +16,7 @@ import {
   withSourceOperations,
 } from './basis.js';
 import { type EdgeLedger, findLedger, listBasicMoves } from './moves.js';
+import { withAndWithoutRestarts } from './restarts.js';
 import { createScript, type Script } from './script.js';
 
 /** Requests the basic moves at each contact, and returns them with the results of the model. */
@@ -43,18 +44,14 @@ export function useLargeNumbers(basis: EdgeBasis): Edge[] {
   if (ledger !== undefined) runBasicMoves(basis, ledger, script, unit);
   else
     for (const [round, at] of [...contacts, ...contacts].entries()) script.round(at, { round, offset: LARGE_OFFSET });
-  const keys = script.finish();
-  const hasLargeNumber = /\d{11}/.test(JSON.stringify(keys.steps));
+  const hasLargeNumber = /\d{11}/.test(JSON.stringify(script.finish().steps));
   if (!hasLargeNumber) return [];
-  return [
-    {
-      name: ledger ? 'large-amounts' : 'large-numbers',
-      title: ledger ? 'large amounts' : 'large numbers',
-      comment: 'These integers need far more than 32 bits.',
-      requirements: findMarked(basis, 'large-numbers'),
-      keys,
-    },
-  ];
+  return withAndWithoutRestarts(basis, script, {
+    name: ledger ? 'large-amounts' : 'large-numbers',
+    title: ledger ? 'large amounts' : 'large numbers',
+    comment: 'These integers need far more than 32 bits.',
+    requirements: findMarked(basis, 'large-numbers'),
+  });
 }
 
 export function startFromZero(basis: EdgeBasis): Edge[] {
@@ -124,24 +121,27 @@ export function useOddIds(basis: EdgeBasis): Edge[] {
         });
       }
   }
-  if (ledger?.hasTx) {
-    const [from, to] = ledger.accounts;
+  function moveWithIds({ accounts: [from, to] }: EdgeLedger): void {
     for (const [i, { at, id }] of ids.entries())
       script.move({ from, to, amount: (i % ODD_IDS.length) + 1, tx: id }, { at, isHurried: i < ids.length - 1 });
-  } else if (updates.some((name) => listOdd(name).length > 0)) {
+  }
+  const readWithIds = () => callWithIds(reads.filter((name) => listOdd(name).length > 0));
+  if (ledger?.hasTx) moveWithIds(ledger);
+  else if (updates.some((name) => listOdd(name).length > 0)) {
     callWithIds([...updates.filter((name) => listOdd(name).length > 0), ...reads]);
     // A later update may have changed what an earlier ID names.
-    callWithIds(reads.filter((name) => listOdd(name).length > 0));
+    readWithIds();
   } else return [];
-  return [
-    {
-      name: 'odd-ids',
-      title: withTx === undefined ? 'unusual IDs' : 'unusual transaction IDs',
-      comment: 'An ID is any string that is not empty, and IDs that differ at all name different things.',
-      requirements: findMarked(basis, 'odd-ids'),
-      keys: script.finish(),
-    },
-  ];
+  const edge = {
+    name: 'odd-ids',
+    title: withTx === undefined ? 'unusual IDs' : 'unusual transaction IDs',
+    comment: 'An ID is any string that is not empty, and IDs that differ at all name different things.',
+    requirements: findMarked(basis, 'odd-ids'),
+  };
+  return withAndWithoutRestarts(basis, script, edge, () => {
+    if (!ledger?.hasTx) readWithIds();
+    else if (ledger.operations.every((name) => recognizesRetries(basis, name))) moveWithIds(ledger);
+  });
 }
 
 export function addUnknownFields(basis: EdgeBasis): Edge[] {

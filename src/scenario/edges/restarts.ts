@@ -1,0 +1,100 @@
+/** Crosses the edge cases with crashes, for the systems that tolerate those. */
+
+import type { DiskCall } from '../../hosts/node-api/machine-faults.js';
+import { drawCall, type Edge, type EdgeBasis, type Fields, findMarked, withSourceOperations } from './basis.js';
+import { findLedger } from './moves.js';
+import { createScript, type Script } from './script.js';
+
+/** It is over before the other nodes can notice it. */
+const DOWNTIME = '20ms';
+/** Keeps the unique values of later rounds apart from those of a script's own. */
+const FIRST_ROUND_AFTER_RESTART = 1000;
+
+function restartAll({ nodes }: EdgeBasis, script: Script): void {
+  script.add({ fault: { crash: nodes, for: DOWNTIME } });
+  script.warmUp();
+}
+
+/**
+ * Returns the edge of a script, and a second one in which all nodes then restart twice. A node may misread an unusual record, and
+ * then damage its log, which only the second restart shows. `revisit` adds the requests that show what the nodes still know.
+ */
+export function withAndWithoutRestarts(
+  basis: EdgeBasis,
+  script: Script,
+  edge: Omit<Edge, 'keys'>,
+  revisit?: () => void,
+): Edge[] {
+  const plain = { ...edge, keys: script.finish() };
+  if (!basis.system.spec.tolerates.crashes) return [plain];
+  restartAll(basis, script);
+  for (const [i, at] of basis.contacts.entries()) script.round(at, { round: FIRST_ROUND_AFTER_RESTART + i });
+  restartAll(basis, script);
+  revisit?.();
+  return [
+    plain,
+    {
+      ...edge,
+      name: `${edge.name}-restarts`,
+      title: `${edge.title}, and two restarts`,
+      comment: `${edge.comment} They must also survive restarts.`,
+      keys: script.finish(),
+    },
+  ];
+}
+
+/** An update may take an election, a proposal and a commit, each with a write at two nodes. A round interrupts one of those. */
+const WRITES_PER_UPDATE = 6;
+const RECOVERY_CALLS: readonly DiskCall[] = ['truncate', 'write', 'rename'];
+
+/**
+ * In each round, a process is killed between a write and its sync. Its next incarnation finds the write in the cache, and answers
+ * reads. Then all nodes lose power, and one of them crashes again while it recovers. Only the checks judge the results.
+ */
+export function interruptRecovery(given: EdgeBasis): Edge[] {
+  const { crashes, powerLoss = true } = given.system.spec.tolerates;
+  if (!crashes || !powerLoss) return [];
+  const basis = { ...given, isExact: false };
+  const { contacts, updates, reads } = basis;
+  const ledger = findLedger(basis);
+  const script = createScript(basis, 100);
+  /** A node need not make every kind of disk call. */
+  const crashAt = (disk: DiskCall, nth: number, keys?: Fields) => ({
+    fault: { when: { disk, nth }, crash: 'sender', for: DOWNTIME, optional: true, ...keys },
+  });
+  function callEach(operations: readonly string[], round: number): void {
+    for (const at of contacts)
+      for (const operation of withSourceOperations(basis, operations))
+        script.call(drawCall(basis, operation, at, { round }));
+  }
+  function read(round: number): void {
+    if (ledger === undefined) callEach(reads, round);
+    else script.readAccounts();
+  }
+
+  for (let round = 0; round < WRITES_PER_UPDATE; round++) {
+    script.add(crashAt('write', round + 1, { keepsCache: true }));
+    if (ledger === undefined) callEach(updates, round);
+    else {
+      const [from, ...receivers] = ledger.accounts;
+      const move = { from, to: receivers[round % 2], amount: round + 1 };
+      script.move(move, { at: contacts[round % contacts.length], isHurried: true });
+    }
+    script.warmUp();
+    read(round);
+    script.add({ ...crashAt(RECOVERY_CALLS[round % RECOVERY_CALLS.length], 1), as: `recovery-${round}` });
+    restartAll(basis, script);
+    script.add({ heal: `recovery-${round}` });
+    read(round);
+  }
+  for (const [i, at] of contacts.entries()) script.round(at, { round: FIRST_ROUND_AFTER_RESTART + i });
+  return [
+    {
+      name: 'recovery',
+      title: 'crashes before a sync and during recovery, and power losses',
+      comment: 'What a restarted node reads from its disk may not be durable yet.',
+      requirements: findMarked(basis, 'recovery'),
+      keys: { host: 'sim', ...script.finish() },
+    },
+  ];
+}
