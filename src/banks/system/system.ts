@@ -108,6 +108,8 @@ export interface SearchSetup {
   skew?: boolean;
   /** An edge case, which only every tenth seed may choose, and none if the user fixes a size or a setting. */
   isEdge?: boolean;
+  /** Its idle nodes do as little as possible. It serves only for long outages, and not if the user fixes a size or a setting. */
+  isQuiet?: boolean;
   /** How often it is chosen. The default is 1. */
   weight?: number;
 }

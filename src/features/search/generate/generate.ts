@@ -199,7 +199,7 @@ function drawDeployment({ pilot, setups, profile }: ScenarioSpace, seed: number)
     Object.keys(mix).every((name) => [undefined, ...profile.features].includes(operations[name]?.feature)),
   );
   const wantsEdge = seed % SEEDS_PER_EDGE === 0 && supported.some(({ isEdge }) => isEdge);
-  const candidates = supported.filter(({ isEdge = false }) => isEdge === wantsEdge);
+  const candidates = supported.filter(({ isEdge = false, isQuiet }) => isEdge === wantsEdge && !isQuiet);
   const setup = createDraws(seed, 'setup').sample(candidates, 1, ({ weight = 1 }) => weight)[0] ?? setups[0]!;
   if (searchSettings === undefined) return setup;
   const drawn = Object.entries(searchSettings).map(([key, values]) => [

@@ -74,7 +74,7 @@ export function createLongestOutage(context: FaultContext): Incident | undefined
 }
 
 /** Outlasts leases, sessions, retry limits and other timeouts, with work in progress when it begins. */
-function createLongOutage(
+export function createLongOutage(
   context: FaultContext,
   length: number,
   createFaults?: (at: number) => FaultEntry[],

@@ -21,6 +21,7 @@ import {
   type ScenarioSpace,
 } from './generate.js';
 import { drawMemberIncident, favoursIncidents } from './member-incidents.js';
+import { generateMessageOutage } from './message-outages.js';
 import { createLongestOutage, drawNodeIncident } from './node-incidents.js';
 import type { RunShape } from './run-shape.js';
 import { generateSlowLinks } from './slow-links.js';
@@ -35,6 +36,8 @@ const MAX_STORM_NODES = 10;
 
 /** A seed gets the first plan that selects it and suits the system. */
 const RUN_PLANS: readonly RunPlan[] = [
+  // Each type of message in turn is lost or held for long. The plan selects its own seeds.
+  { seeds: { nodes: () => true }, generate: generateMessageOutage },
   {
     // An edge case needs no long run. The pilot's costs do not hold for a much larger cluster, so that gets the shortest.
     seeds: { nodes: (run) => run.setup.isEdge === true },

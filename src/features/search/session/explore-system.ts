@@ -163,7 +163,7 @@ function notSimulableError(message: string): UsageError {
 /** Returns the system's setups with the size and the settings that the request fixes, except those that these make invalid. */
 export function restrictSetups(system: System, request: RunRequest): readonly SearchSetup[] {
   const isFixed = request.nodes !== undefined || request.config !== undefined;
-  const all = searchSetupsOf(system).filter(({ isEdge }) => !(isEdge && isFixed));
+  const all = searchSetupsOf(system).filter(({ isEdge, isQuiet }) => !(isFixed && (isEdge || isQuiet)));
   const adjust = (setup: SearchSetup): SearchSetup => {
     const { nodes, config } = applyDeploymentFlags(setup.nodes, setup.config ?? {}, request);
     return { ...setup, nodes: nodes.count, ...(Object.keys(config).length > 0 && { config }) };
