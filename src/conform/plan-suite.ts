@@ -37,8 +37,8 @@ export interface PlannedSuite {
 
 export interface SelectedScenario extends PlannedRun {
   isDerived: boolean;
-  /** The number of its runs, if it is derived or tests details. */
-  seeds: number | undefined;
+  /** The number of its runs. */
+  seeds: number;
 }
 
 /** What a suite is planned from, unless scenarios are derived too. */
@@ -60,17 +60,24 @@ export interface Derivation {
   isPartial: boolean;
 }
 
-/** A simulated run is cheap enough to try several schedules of each scenario by default. */
-export const DEFAULT_SIMULATED_SEEDS = 5;
+/**
+ * A simulated run is cheap enough to try several schedules of each scenario. A bank has many scenarios, and further seeds of them
+ * kill none of its mutants that the first two spare.
+ */
+export const DEFAULT_SIMULATED_SEEDS = { bank: 2, other: 5 };
 
-/** Returns where the scenarios run, and on how many seeds each. */
-export function conformanceScopeOf({ sim, seeds }: RunRequest): Pick<ConformancePlan, 'host' | 'seeds'> {
-  return sim === true ? { host: 'sim', seeds: seeds ?? DEFAULT_SIMULATED_SEEDS } : { host: 'nats', seeds: seeds ?? 1 };
+function hostOf({ sim }: RunRequest): ConformancePlan['host'] {
+  return sim === true ? 'sim' : 'nats';
+}
+
+function countUsualSeeds(system: System, { sim, seeds }: RunRequest): number {
+  const isBank = system.specifications !== undefined;
+  return seeds ?? (sim === true ? DEFAULT_SIMULATED_SEEDS[isBank ? 'bank' : 'other'] : 1);
 }
 
 /** Validates the request, and reads the scenario files and the baseline. Throws UsageError or ScenarioError. */
 export function readSuiteFiles(system: System, request: RunRequest): SuiteFiles {
-  checkSimulatorOptions(system, request, conformanceScopeOf(request).host);
+  checkSimulatorOptions(system, request, hostOf(request));
   const baseline = readBaseline(request, system.inheritsScenariosOf ?? system.name);
   const bank = system.file === undefined ? system.name : system.inheritsScenariosOf;
   const { properties: bankSettings = {} } = Object(SYSTEMS[bank ?? '']?.configSchema);
@@ -92,9 +99,9 @@ export function planSuite(
   context: AppContext,
   { written, edges, baseline, isOnWorkers, derivation }: SuiteFiles & { isOnWorkers: boolean; derivation?: Derivation },
 ): PlannedSuite {
-  const { host, seeds: usualSeeds } = conformanceScopeOf(request);
+  const host = hostOf(request);
   const { scenarios: derived = [], unobserved = [] } = derivation ?? {};
-  const seeds = written.length > 0 ? usualSeeds : (request.seeds ?? 1);
+  const seeds = written.length > 0 ? countUsualSeeds(system, request) : (request.seeds ?? 1);
   // Derived scenarios and those for details vary the inputs, so further schedules add little to them.
   const fewSeeds = isOnWorkers ? seeds : (request.seeds ?? 1);
   const choice = derivation?.isPartial ? { ...request, only: undefined } : request;
@@ -134,7 +141,7 @@ export function planSuite(
     selected: runs.map((run, i) => ({
       ...run,
       isDerived: derived.includes(selected[i]),
-      seeds: derived.includes(selected[i]) || details.includes(selected[i]) ? fewSeeds : undefined,
+      seeds: derived.includes(selected[i]) || details.includes(selected[i]) ? fewSeeds : seeds,
     })),
   };
 }

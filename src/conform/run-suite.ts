@@ -6,6 +6,7 @@
  * only another seed can show that a transfer ever succeeds. The collector then calls the hooks, and keeps it for the summary.
  */
 
+import { rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { findFlood } from '../../checkers/analysis/operations.js';
 import type { Obligation } from '../../checkers/core/obligations/obligation.js';
@@ -92,7 +93,7 @@ export async function runSuite(
   // A check that the user adds must run somewhere.
   const hasGeneralScenario = !selected.every(({ scenario }) => testsDetails(scenario));
   const planned: SuiteRun[] = selected.flatMap((run, i) =>
-    planSeeds(run, run.seeds ?? plan.seeds).map((one) => ({
+    planSeeds(run, run.seeds).map((one) => ({
       ...one,
       number: i + 1,
       seeds: run.seeds,
@@ -106,7 +107,10 @@ export async function runSuite(
   const remote = hooks.distribute?.(selected, plan.seeds);
   const guard = createSimulationGuard(planned, remote?.checkMachine);
   const collector = createRunCollector(suite, toRun, isUnordered, context, hooks);
-  const seedMerger = createSeedMerger(groupOf, collector.add);
+  const keepsPassedRuns = plan.host !== 'sim' || request.flags.out !== undefined;
+  const seedMerger = createSeedMerger(groupOf, (finished) =>
+    collector.add(keepsPassedRuns || groupOf(finished).id === 'derived' ? finished : discardIfPassed(finished)),
+  );
   const estimate = createTimeEstimate(
     planned.map(({ number }) => costs[number - 1]),
     context,
@@ -176,6 +180,15 @@ function toConformanceRun(
   const shown = interrupted ? { ...report, broken: undefined } : report;
   const hasPeers = scenario.nodes.some(({ run }) => isPeer(run));
   return { number, seeds, report: shown, interrupted, ...(hasPeers && { hasPeers }), ...(warning && { warning }) };
+}
+
+/** Deletes the folder of a simulated run that has passed, because its seed repeats it. */
+function discardIfPassed(finished: CountedRun): CountedRun {
+  const { history: path, ...report } = finished.report;
+  if (path === undefined || report.verdict !== 'pass' || !report.asExpected || finished.warning) return finished;
+  const history = finished.coverage === undefined ? finished.loadHistory() : undefined;
+  rmSync(dirname(path), { recursive: true, force: true });
+  return { ...finished, report, loadHistory: () => history };
 }
 
 function isNewFailure(run: ConformanceRun, baseline: PlannedSuite['baseline']): boolean {

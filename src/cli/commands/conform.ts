@@ -9,7 +9,7 @@ import { UsageError } from '../../app/usage-error.js';
 import { formatConformanceResults } from '../../conform/conclusion.js';
 import type { ConformHooks } from '../../conform/conform-hooks.js';
 import { openSuiteRecord, recordSuiteFailures, requestLastFailed } from '../../conform/last-failed-suite.js';
-import { conformanceScopeOf, DEFAULT_SIMULATED_SEEDS } from '../../conform/plan-suite.js';
+import { DEFAULT_SIMULATED_SEEDS } from '../../conform/plan-suite.js';
 import { renderBadge } from '../../conform/report/badge.js';
 import { formatBriefConclusion } from '../../conform/report/brief-failure.js';
 import { formatBriefVerdict } from '../../conform/report/brief-verdict.js';
@@ -63,7 +63,7 @@ export const addConformCommand: AddCommand = (program, console, finish) => {
     declareOption('for', 'start no further scenario after this time, such as 10m, and list the rest as not tested'),
     declareOption(
       'seeds',
-      `run each scenario with this many seeds (default: 1, or ${DEFAULT_SIMULATED_SEEDS} with --sim unless it is derived or tests details)`,
+      `run each scenario with this many seeds (default: 1, or with --sim ${DEFAULT_SIMULATED_SEEDS.bank} for a bank and otherwise ${DEFAULT_SIMULATED_SEEDS.other}, unless it is derived or tests details)`,
       '--seeds <n>',
     ),
     ...listOptionsAddedTo('conform'),
@@ -185,7 +185,7 @@ async function printSuite(
   const reports = openReports(flags, console);
   const { print, layout } = reports;
   const { isVerbose } = layout;
-  const lines = isVerbose ? createRunLinePrinter(conformanceScopeOf(request), print) : createBriefLinePrinter(print);
+  const lines = isVerbose ? createRunLinePrinter(request.sim === true, print) : createBriefLinePrinter(print);
   let hasPrintedError = false;
   const warnings: Report[] = [];
   const { summary, verdict, followUp, code } = await testConformance(system, request, context, {

@@ -1,5 +1,4 @@
 import { type ConformanceRun, hasOnlyWarning } from '../../conform/report/conformance-run.js';
-import type { ConformancePlan } from '../../conform/report/summary.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
 import { addIfAbsent } from '../../support/collections.js';
@@ -30,13 +29,10 @@ export function createBriefLinePrinter(print: (text: string) => void): RunLinePr
 }
 
 /** On a broker, each run gets a line. Simulated runs are many and short, so all seeds of a scenario share one. */
-export function createRunLinePrinter(
-  { host, seeds }: Pick<ConformancePlan, 'host' | 'seeds'>,
-  print: (text: string) => void,
-): RunLinePrinter {
+export function createRunLinePrinter(isSimulated: boolean, print: (text: string) => void): RunLinePrinter {
   let pending: ConformanceRun[] = [];
   function flush(): void {
-    if (pending.length > 0) print(formatLine(pending, pending[0].seeds ?? seeds));
+    if (pending.length > 0) print(formatLine(pending, pending[0].seeds ?? 1));
     pending = [];
   }
   return {
@@ -48,7 +44,7 @@ export function createRunLinePrinter(
     add(run) {
       if (pending[0]?.number !== run.number) flush();
       pending.push(run);
-      if (host !== 'sim' || pending.length === (run.seeds ?? seeds)) flush();
+      if (!isSimulated || pending.length === run.seeds) flush();
     },
   };
 }

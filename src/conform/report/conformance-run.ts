@@ -16,7 +16,7 @@ import type { DeclinedRequirement } from '../../report/requirements.js';
 export interface ConformanceRun {
   /** The scenario's column in the table, starting at 1. */
   number: number;
-  /** The number of runs that its scenario gets, if that is not the suite's usual one. */
+  /** The number of runs that its scenario gets. */
   seeds?: number | undefined;
   report: Report;
   /** True if the user interrupted the run. */

@@ -135,3 +135,13 @@ test('a program misses a reply only if the system tolerates loss', () => {
 test('a system without a safety check has none', () => {
   expect(namesOf(openSystem({ operations: LEASES.operations }))).toEqual([]);
 });
+
+test('only the crashes that a system tolerates are crossed with its edge cases', () => {
+  const crossedOf = (tolerates: object) =>
+    namesOf(openSystem({ ...ledger({ rename: { tx: 'ref' } }), tolerates })).filter((name) =>
+      /restarts|recovery/.test(name),
+    );
+  expect(crossedOf({})).toEqual([]);
+  expect(crossedOf({ crashes: true, powerLoss: false })).toEqual(['large-amounts-restarts', 'odd-ids-restarts']);
+  expect(crossedOf({ crashes: true })).toEqual(['large-amounts-restarts', 'odd-ids-restarts', 'recovery']);
+});

@@ -7,6 +7,8 @@ import { createScript, type Script } from './script.js';
 
 /** It is over before the other nodes can notice it. */
 const DOWNTIME = '20ms';
+/** Replicas may still write after the reply to an update. */
+const SETTLING_TIME = '300ms';
 /** Keeps the unique values of later rounds apart from those of a script's own. */
 const FIRST_ROUND_AFTER_RESTART = 1000;
 
@@ -43,8 +45,11 @@ export function withAndWithoutRestarts(
   ];
 }
 
-/** An update may take an election, a proposal and a commit, each with a write at two nodes. A round interrupts one of those. */
-const WRITES_PER_UPDATE = 6;
+/**
+ * The write of an update that each round interrupts: that of the node which takes it, of a replica, or of the commit. A power loss
+ * spares a write by chance, so the likeliest come again.
+ */
+const INTERRUPTED_WRITES = [1, 2, 2, 1, 3, 1];
 const RECOVERY_CALLS: readonly DiskCall[] = ['truncate', 'write', 'rename'];
 
 /**
@@ -67,25 +72,29 @@ export function interruptRecovery(given: EdgeBasis): Edge[] {
       for (const operation of withSourceOperations(basis, operations))
         script.call(drawCall(basis, operation, at, { round }));
   }
-  function read(round: number): void {
-    if (ledger === undefined) callEach(reads, round);
+  function update(round: number, draws: number): void {
+    if (ledger === undefined) return callEach(updates, draws);
+    const [from, ...receivers] = ledger.accounts;
+    const move = { from, to: receivers[round % 2], amount: draws + 1 };
+    script.move(move, { at: contacts[round % contacts.length], isHurried: true });
+  }
+  function read(draws: number): void {
+    if (ledger === undefined) callEach(reads, draws);
     else script.readAccounts();
   }
 
-  for (let round = 0; round < WRITES_PER_UPDATE; round++) {
-    script.add(crashAt('write', round + 1, { keepsCache: true }));
-    if (ledger === undefined) callEach(updates, round);
-    else {
-      const [from, ...receivers] = ledger.accounts;
-      const move = { from, to: receivers[round % 2], amount: round + 1 };
-      script.move(move, { at: contacts[round % contacts.length], isHurried: true });
-    }
+  for (const [round, nth] of INTERRUPTED_WRITES.entries()) {
+    // This one may cause an election, which has writes of its own.
+    update(round, 2 * round);
+    script.add({ wait: SETTLING_TIME });
+    script.add(crashAt('write', nth, { keepsCache: true }));
+    update(round, 2 * round + 1);
     script.warmUp();
-    read(round);
+    read(2 * round + 1);
     script.add({ ...crashAt(RECOVERY_CALLS[round % RECOVERY_CALLS.length], 1), as: `recovery-${round}` });
     restartAll(basis, script);
     script.add({ heal: `recovery-${round}` });
-    read(round);
+    read(2 * round + 1);
   }
   for (const [i, at] of contacts.entries()) script.round(at, { round: FIRST_ROUND_AFTER_RESTART + i });
   return [

@@ -10,6 +10,12 @@ export const BANK_REQUIREMENT_BUGS: RequirementBugs = {
       +balances = Object.fromEntries(Object.entries(init.config.balances).map(([name, balance]) => [name, balance || 20]));`,
   },
   durable: { mutant: 'no-sync', scenario: 'reference-power-failure' },
+  'sync-recovered': {
+    diff: `
+      ${NODE}
+       ftruncateSync(logFile, Buffer.from(saved).lastIndexOf('\\n') + 1);
+      -fsyncSync(logFile);`,
+  },
   'any-size': {
     scenario: 'reference-edge-size-1',
     diff: `

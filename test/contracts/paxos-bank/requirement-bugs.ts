@@ -6,6 +6,11 @@ const NODE = 'paxos-bank/javascript/node.mjs';
 const SHARED_BUGS: RequirementBugs = {
   'restored-events': { mutant: 'checkpoint-without-balances', scenario: 'reference-long-absence' },
   'failed-sync': { mutant: 'sync-asked-again', scenario: 'reference-must-disk-faults' },
+  'sync-recovered': {
+    diff: `
+      replica.mjs
+      -fsyncSync(log); // the previous incarnation may have been killed during a write`,
+  },
   'full-disk': {
     diff: `
       replica.mjs

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import type { System } from '../../../src/banks/system/system.js';
+import { DEFAULT_SIMULATED_SEEDS } from '../../../src/conform/plan-suite.js';
 import { courseOf } from '../../../src/features/courses/banks/courses.js';
 import {
   assignmentInputToScenario,
@@ -23,8 +24,8 @@ import { runTwice } from '../run-twice.js';
  */
 type MutantsByScenario = Readonly<Record<string, readonly string[]>>;
 
-/** A scenario must detect each of its mutants within this many seeds. One seed is enough for nearly all. */
-const MAX_SEEDS = 4;
+/** A scenario must detect each of its mutants within the seeds that `conform` gives it. One seed is enough for nearly all. */
+const MAX_SEEDS = DEFAULT_SIMULATED_SEEDS.bank;
 
 /** Defines the tests for a system's scenarios, mutants and assignment output. `npm run campaign` repeats them on more seeds. */
 // biome-ignore lint/suspicious/noExplicitAny: each system has its own configuration type, which only that system reads.

@@ -44,13 +44,15 @@ const MEMBER_SEARCH_SEEDS_PER_SEED = 4;
 /** Runs a short generated search, always on the same seeds, so that its result changes only if the node does. */
 export async function searchAfterScenarios(
   nameOrPath: string,
-  { seeds: seedsPerScenario, derived, notRun }: ConformanceSummary,
+  { derived, notRun }: ConformanceSummary,
   request: RunRequest,
   context: AppContext,
   onSaved: (report: Report, history: History | undefined) => void,
 ): Promise<ConformanceSearch> {
   const { out, jobs, node, transport, simulator, mix, client, blackBox, config, mutant } = request;
-  const wanted = derived ? MEMBER_SEARCH_SEEDS_PER_SEED * derived.seeds : SEARCH_SEEDS_PER_SEED * seedsPerScenario;
+  const wanted = derived
+    ? MEMBER_SEARCH_SEEDS_PER_SEED * derived.seeds
+    : SEARCH_SEEDS_PER_SEED * (request.seeds ?? Infinity);
   const failedSeed = isSelection({ notRun }) ? request.lastFailed?.searchSeed : undefined;
   const seeds = failedSeed === undefined ? Math.min(MAX_CONFORMANCE_SEARCH_SEEDS, wanted) : 1;
   const search: RunRequest = {
