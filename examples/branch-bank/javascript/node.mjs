@@ -123,4 +123,6 @@ function dispatch(src, body) {
   else reply(src, body, { type: 'error', code: 10, text: `unknown message type: ${body.type}` });
 }
 
-await serve(dispatch, { state: () => ({ balance, writes, waiting: waiting.length, unacknowledged: unacknowledged.length }) });
+await serve(dispatch, {
+  state: () => ({ balance, writes, waiting: waiting.length, unacknowledged: unacknowledged.length }),
+});

@@ -53,7 +53,7 @@ export function createScript(basis: EdgeBasis, initialBalance = 10): Script {
   function listAccountReads(): Fields[] {
     return Object.entries(model?.balances ?? {}).flatMap(([account, balance]) => {
       const read = ledger!.read(account);
-      return read === undefined ? [] : toStep(read, isExact ? { expect: { balance } } : {});
+      return read === undefined ? [] : [toStep(read, isExact ? { expect: { balance } } : {})];
     });
   }
 

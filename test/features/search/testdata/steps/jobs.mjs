@@ -1,5 +1,6 @@
 // Jobs that finish in the background, between 1 and 9 s after they were submitted.
 import { createInterface } from 'node:readline';
+
 let self;
 const jobs = {};
 const send = (dest, body) => console.log(JSON.stringify({ src: self, dest, body }));

@@ -1,5 +1,6 @@
 // Each node answers from its own copy, and sends its writes to the others in the background.
 import { createInterface } from 'node:readline';
+
 let self,
   peers,
   config,
