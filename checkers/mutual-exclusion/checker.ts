@@ -279,8 +279,12 @@ function checkGrantOrder(state: State, section: CriticalSection): void {
   }
   if (!isSameNode && !must.knows(section.process, granted.process, history.position[granted.entered!])) return;
   const before = formatIncarnation(history, granted.process);
+  const reason =
+    section.clock === granted.clock
+      ? `both requests had clock ${section.clock}, and the tie goes to ${name}, whose ID sorts first`
+      : `${name}'s request had the earlier timestamp`;
   state.lazyViolation('request-order', () => [
-    `${before} entered the critical section before ${name}, but ${name}'s request had the earlier timestamp.`,
+    `${before} entered the critical section before ${name}, but ${reason}.`,
     step(`${name} requests the critical section at clock ${section.clock}`, section.requested),
     step(`${before} requests the critical section at clock ${granted.clock}`, granted.requested),
     step(`${before} enters`, granted.entered),
