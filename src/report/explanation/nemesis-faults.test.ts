@@ -22,6 +22,15 @@ test('names the sides of a partition and the killed nodes', () => {
   expect(faultsOf('kill kill', { 0: 'one', 1: { n2: 'killed' } })).toEqual(['kill of n2 0-']);
 });
 
+test.each([
+  [{ node: 'n2', name: 'before-save' }, 'triggered', 'failpoint: node=n2 name=before-save, triggered'],
+  [null, { node: 'n2' }, 'failpoint: node=n2'],
+  [['n1', 'n2'], ['n1', 'n2'], 'failpoint: n1 n2'],
+  [250, null, 'failpoint: 250'],
+])('takes the details from both entries: %j, %j', (request, result, label) => {
+  expect(faultsOf('failpoint failpoint', { 0: request, 1: result })).toEqual([`${label} 0-1`]);
+});
+
 test('a bare start that partitions is not the restart of killed nodes', () => {
   const entries = [
     { f: 'kill', value: { n2: '' }, row: 0, time: 0 },

@@ -1,5 +1,6 @@
 import type { NemesisEntry } from '../../history/nemesis-log.js';
 import { getOrCreate } from '../../support/collections.js';
+import { formatFields } from '../format.js';
 
 /** A fault of Jepsen's nemesis. Without `end`, it lasted to the end of the log. */
 export interface NemesisFault {
@@ -8,6 +9,7 @@ export interface NemesisFault {
   end: NemesisEntry | undefined;
   /** The nodes that were killed or paused. */
   nodes: string[];
+  isCrash: boolean;
 }
 
 /** Jepsen logs an operation of the nemesis twice, when it is invoked and when it completes. Both entries are `:info`. */
@@ -27,6 +29,7 @@ const ENDED_BY_WORD: Readonly<Record<string, readonly string[]>> = {
 const NODE_FAULTS = ['kill', 'crash', 'pause'];
 /** A partition with more distinct views than this, such as a ring, is not spelled out. */
 const MAX_SIDES = 3;
+const MAX_VALUE_LENGTH = 80;
 
 /**
  * Pairs the operations that begin and end faults. A log does not say which do, so this goes by Jepsen's usual names:
@@ -50,7 +53,12 @@ export function findNemesisFaults(entries: readonly NemesisEntry[]): NemesisFaul
       continue;
     }
     const isLasting = words.some((word) => BEGINNING_WORDS.includes(word) || NODE_FAULTS.includes(word));
-    const fault = { ...describeFault(f, completion.value), begin: invoke, end: isLasting ? undefined : completion };
+    const fault = {
+      ...describeFault(f, invoke.value, completion.value),
+      begin: invoke,
+      end: isLasting ? undefined : completion,
+      isCrash: words.some((word) => ENDED_BY_WORD.start!.includes(word)),
+    };
     faults.push(fault);
     getOrCreate(openByName, f, () => []).push(fault);
   }
@@ -86,10 +94,12 @@ function endsFault(ending: string, beginning: string): boolean {
   return ended.some((word) => begun.includes(word));
 }
 
-function describeFault(f: string, value: unknown): Pick<NemesisFault, 'label' | 'nodes'> {
+/** Either entry may have the details: the first says what was asked for, and the second what came of it. */
+function describeFault(f: string, request: unknown, value: unknown): Pick<NemesisFault, 'label' | 'nodes'> {
   const name = subjectOf(f).join(' ') || 'nemesis';
-  if (isPartition(value)) {
-    const sides = findSides(value[1]);
+  const partition = [value, request].find(isPartition);
+  if (partition !== undefined) {
+    const sides = findSides(partition[1]);
     const isClear = sides.length > 1 && sides.length <= MAX_SIDES;
     return {
       label: isClear ? `partition ${sides.map((side) => side.join(', ')).join(' | ')}` : 'partition',
@@ -100,7 +110,13 @@ function describeFault(f: string, value: unknown): Pick<NemesisFault, 'label' | 
     const nodes = Object.keys(value).sort();
     return { label: nodes.length === 0 ? name : `${name} of ${nodes.join(', ')}`, nodes };
   }
-  return { label: typeof value === 'string' ? `${name}: ${value}` : name, nodes: [] };
+  const details = [...new Set([request, value].map(formatValue))].filter((text) => text !== '');
+  return { label: details.length === 0 ? name : `${name}: ${details.join(', ')}`, nodes: [] };
+}
+
+function formatValue(value: unknown): string {
+  if (Array.isArray(value)) return value.map(formatValue).join(' ');
+  return isMap(value) ? formatFields(value, MAX_VALUE_LENGTH) : String(value ?? '');
 }
 
 /** Groups the nodes that are cut off from the same peers. The peers are a list, or the text of an EDN set. */
