@@ -2,7 +2,7 @@ import { askedMembersOf } from '../../../checkers/analysis/asked-members.js';
 import type { History } from '../../history/history.js';
 import { findDelay } from './delays.js';
 import type { Focus } from './event-label.js';
-import { findBroadcast, findCarrier, findConsumption, findSendOutcome, kindNameAt, participantAt } from './messages.js';
+import { findBroadcast, findCarrier, findReceipt, findSendOutcome, kindNameAt, participantAt } from './messages.js';
 
 export interface DiagramArrow {
   from: string;
@@ -12,6 +12,8 @@ export interface DiagramArrow {
   why?: string;
   /** Whether the message arrives only after the diagram's last line. */
   isAfterLast?: boolean;
+  /** Whether an `undelivered` message reached its receiver's inbox, but never its program. */
+  isUnread?: boolean;
   /** How many lines pass before a delivered message arrives. Its arrow slants across them. */
   linesCrossed?: number;
   /** How long a fault kept the message in the network, in ns. */
@@ -70,14 +72,15 @@ export function buildDiagramRows(history: History, rows: readonly number[], focu
       const nameEnd = (name: string) => (asked !== undefined && history.header.nodes.includes(name) ? asked : name);
       const from = nameEnd(participantAt(history, send) ?? '?');
       const to = nameEnd(receiver);
-      const arrivesAt = arrivals.length === 0 ? -1 : findConsumption(history, arrivals[0]!);
+      const arrivesAt = arrivals.length === 0 ? -1 : findReceipt(history, arrivals[0]!);
       const crossed = shown.filter(({ at }) => at > first && at < arrivesAt);
       const isAfterLast = arrivals[0]! > last;
       const isLate =
         held !== undefined ||
         crossed.length > MAX_LINES_CROSSED ||
         (crossed.length > 0 && (isAfterLast || rows.includes(arrivals[0]!)));
-      const ifUnhindered = arrivals.length === 0 ? 'undelivered' : isLate ? 'late' : 'delivered';
+      const isUnread = arrivesAt === Infinity;
+      const ifUnhindered = arrivals.length === 0 || isUnread ? 'undelivered' : isLate ? 'late' : 'delivered';
       const outcome = lost !== undefined ? 'lost' : held !== undefined ? 'held' : ifUnhindered;
       const arrow: DiagramArrow = {
         from,
@@ -85,14 +88,16 @@ export function buildDiagramRows(history: History, rows: readonly number[], focu
         outcome,
         why: lost ?? held ?? '',
         isAfterLast,
+        isUnread,
         delay: findDelay(history, send)?.length,
       };
       line.arrows.push(arrow);
       if (outcome === 'delivered') flights.push({ line, arrow, arrivesAt });
       for (const [copy, row] of arrivals.entries()) {
-        if (row > last || (copy === 0 && !isLate)) continue;
+        const at = findReceipt(history, row);
+        if (row > last || at === Infinity || (copy === 0 && !isLate)) continue;
         line.events = line.events.filter((event) => event !== row);
-        const [at, kind] = [findConsumption(history, row), copy === 0 ? 'arrival' : 'duplicate'] as const;
+        const kind = copy === 0 ? 'arrival' : 'duplicate';
         arrivalLines.push({ row, at, events: [row], kind, arrows: [{ from, to, outcome: 'delivered' }] });
       }
     }

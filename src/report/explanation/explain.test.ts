@@ -53,6 +53,33 @@ test('marks the last input of a node, and quotes only what the node printed whil
   expect(steps.filter(({ kind }) => kind === 'log').map(({ text }) => text)).toEqual(['prints: during']);
 });
 
+describe('a node that reports when it reads a message', () => {
+  const recv = (delivery: number): HandWrittenEvent => ({ v: 'node', k: 'recv', node: 'n2', delivery, body: '{}' });
+  const overtaken = [
+    send('n3', 1, 'n2', { type: 'slow' }),
+    send('n1', 1, 'n2', { type: 'fast' }),
+    deliver('n1', 1, 'n2'),
+    deliver('n3', 1, 'n2'),
+    recv(1),
+    wrong('n2'),
+  ];
+  const lastInputs = (history: History, events: number[]) =>
+    explain(history, events).flatMap(({ text, handledBefore }) => (handledBefore ? [[text, handledBefore]] : []));
+
+  test('has as its last input what it has read, and not what was delivered', () => {
+    expect(lastInputs(record(...overtaken, recv(2), wrong('n2')), [5, 7])).toEqual([
+      ['slow', 7],
+      ['fast', 5],
+    ]);
+  });
+
+  test('has not received what it left in its inbox', () => {
+    const history = record(...overtaken);
+    expect(lastInputs(history, [0, 5])).toEqual([['fast', 5]]);
+    expect(explain(history, [0, 5])[0]).toMatchObject({ text: 'slow', warnings: ['delivered, but never read'] });
+  });
+});
+
 test('takes messages that differ only in a counter of any name for one', () => {
   const beats = Array.from({ length: 12 }, (_, i) => [
     send('n1', i + 1, 'n2', { type: 'beat', tick: i }),

@@ -146,7 +146,8 @@ function precedesFault(history: History, send: number, why: string, to: string):
 
 /** Returns notes such as `lost`, `to n2 held (partition)` or `arrives after step 2`. */
 function describeOutcomes(history: History, { arrows, row }: DiagramRow, laterSteps: readonly number[][]): string[] {
-  return describeArrows(arrows, ({ to, outcome, why = '', linesCrossed = 0, isAfterLast, delay }) => {
+  return describeArrows(arrows, ({ to, outcome, why = '', linesCrossed = 0, isAfterLast, isUnread, delay }) => {
+    if (outcome === 'undelivered' && isUnread) return 'delivered, but never read';
     const overtakingStep = laterSteps.slice(0, linesCrossed).flat().at(-1);
     if (outcome === 'delivered' && overtakingStep === undefined) return undefined;
     if (outcome === 'late' && delay !== undefined && !isAfterLast) return undefined;

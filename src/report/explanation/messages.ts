@@ -1,4 +1,5 @@
-import { findHandledDelivery } from '../../../checkers/analysis/consumption.js';
+import { consumptionOf, findHandledDelivery } from '../../../checkers/analysis/consumption.js';
+import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import { oncePerHistory } from '../../../checkers/analysis/once-per-history.js';
 import type { History } from '../../history/history.js';
 import { getOrCreate } from '../../support/collections.js';
@@ -14,7 +15,7 @@ const CRASH_DAMAGE = new Set(['lost', 'torn', 'flipped', 'undone', 'cached'].map
 /** What became of one sent message. */
 export interface SendOutcome {
   to: string;
-  /** The events at which the receiver got it: one for each copy. */
+  /** For each copy, the receiver's `recv` if it reports one, or else the delivery. `findReceipt` says when it was read. */
   arrivals: number[];
   /** The reason, if it was dropped and no copy arrived. */
   lost?: string;
@@ -59,21 +60,32 @@ export function isBetweenNodes(history: History, send: number): boolean {
 
 /** Returns the send of the last message from another node that reached a node's program before an event. */
 export function findLastReceived(history: History, event: number): number | undefined {
-  const { process, ref } = history;
+  const { process } = history;
   const handled = findHandledDelivery(history, event);
   const latest = typeof handled === 'number' ? handled : event - 1;
   for (let row = latest; row > Math.max(-1, latest - SEARCH_RADIUS); row--) {
-    if (process[row] !== process[event] || kindNameAt(history, row) !== 'relay deliver' || ref[row]! < 0) continue;
-    if (isBetweenNodes(history, ref[row]!) && findConsumption(history, row) < event) return ref[row];
+    const send = process[row] === process[event] ? findArrivedSend(history, row) : undefined;
+    if (send !== undefined && isBetweenNodes(history, send) && findReceipt(history, row) < event) return send;
   }
   return undefined;
+}
+
+/** Returns the send of a message if `row` is one of its `arrivals`. */
+function findArrivedSend(history: History, row: number): number | undefined {
+  const kind = kindNameAt(history, row);
+  const delivery = kind === 'node recv' ? history.ref[row]! : kind === 'relay deliver' ? row : -1;
+  if (delivery < 0 || history.ref[delivery]! < 0 || findArrival(history, delivery) !== row) return undefined;
+  return history.ref[delivery];
+}
+
+function findArrival(history: History, delivery: number): number {
+  return referrersOf(history, delivery).find((row) => kindNameAt(history, row) === 'node recv') ?? delivery;
 }
 
 export function findSendOutcome(history: History, send: number): SendOutcome {
   const eventsAfter = (row: number, kind: string) =>
     referrersOf(history, row).filter((one) => kindNameAt(history, one) === kind);
-  // A node that reports when it consumes a message may leave it in its inbox long after the delivery.
-  const arrivals = eventsAfter(send, 'relay deliver').map((row) => eventsAfter(row, 'node recv')[0] ?? row);
+  const arrivals = eventsAfter(send, 'relay deliver').map((row) => findArrival(history, row));
   const [drop] = eventsAfter(send, 'relay drop');
   const [hold] = eventsAfter(send, 'relay hold');
   return {
@@ -85,11 +97,40 @@ export function findSendOutcome(history: History, send: number): SendOutcome {
 }
 
 /**
- * Returns the place in the history at which a message reached its receiver's program. A delivered message waits in the
- * inbox while the receiver reports events with a lower `seen`. The result then lies just after the last such event.
+ * The deliveries that a node which reports each `recv` left in its inbox while it went on. `init` configures how a node
+ * reads messages, and needs no `recv`.
  */
-export function findConsumption(history: History, arrival: number): number {
+const unreadDeliveriesOf = oncePerHistory((history: History): ReadonlySet<number> => {
+  const { process, position, type, ref } = history;
+  const reporting = new Set(rowsOfKind(history, 'node', 'recv').map((row) => process[row]));
+  if (reporting.size === 0) return new Set();
+  const { delivery, exact } = consumptionOf(history);
+  const isRead = new Uint8Array(history.length);
+  for (const row of delivery) isRead[row] = 1;
+  const lastOwn = new Int32Array(history.processes.length);
+  for (let row = 0; row < history.length; row++) if (position[row]! >= 0) lastOwn[process[row]!] = row;
+  const isPassedOver = (row: number) =>
+    reporting.has(process[row]) && exact[process[row]!] === 1 && row < lastOwn[process[row]!]!;
+  return new Set(
+    rowsOfKind(history, 'relay', 'deliver').filter(
+      (row) => isRead[row] === 0 && isPassedOver(row) && history.types[type[ref[row]!]!] !== 'init',
+    ),
+  );
+});
+
+/**
+ * Returns the place in the history at which a delivered message reached its receiver's program. The text, the diagram and
+ * the timeline all take it from here. `arrival` is a delivery or a `recv`.
+ *
+ * The place is the receiver's `recv` if it reports one, and Infinity if it left the message unread. Otherwise the message
+ * waits in the inbox while the receiver reports events with a lower `seen`, and the place is half an event after the
+ * last of them. Without such evidence it is the delivery.
+ */
+export function findReceipt(history: History, arrival: number): number {
   if (kindNameAt(history, arrival) !== 'relay deliver') return arrival;
+  const reported = findArrival(history, arrival);
+  if (reported !== arrival) return reported;
+  if (unreadDeliveriesOf(history).has(arrival)) return Infinity;
   const { process, position, seen, seq, length } = history;
   let place = arrival;
   for (let row = arrival + 1; row < Math.min(length, arrival + SEARCH_RADIUS); row++) {
@@ -119,6 +160,7 @@ export function mayBeUnreadAt(history: History, message: number, reply: number):
     process[request] === process[reply] &&
     process[arrival] === process[reply] &&
     kindNameAt(history, arrival) === 'relay deliver' &&
+    findReceipt(history, arrival) === arrival &&
     arrival > request &&
     arrival < reply &&
     !referrersOf(history, ref[arrival]!).some((row) => row < reply && kindNameAt(history, row) === 'relay send')
@@ -147,9 +189,13 @@ export function findTrigger(history: History, event: number): number | undefined
     if (process[row] !== process[event]) continue;
     const kind = kindNameAt(history, row);
     if (kind === 'node timer' && seen[row] === seen[event]) return undefined;
-    // A node that does not report what it has consumed was probably handling its latest message.
-    if (kind === 'relay deliver' && (seen[event]! < 0 || seq[row] === seen[event]))
-      return ref[row]! < 0 ? undefined : ref[row];
+    if (seen[event]! >= 0) {
+      if (kind === 'relay deliver' && seq[row] === seen[event]) return ref[row]! < 0 ? undefined : ref[row];
+      continue;
+    }
+    // Without `seen`, the node was probably handling the message that it received last.
+    const send = findArrivedSend(history, row);
+    if (send !== undefined && findReceipt(history, row) < event) return send;
   }
   return undefined;
 }

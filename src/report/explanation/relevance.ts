@@ -7,8 +7,8 @@ import { fieldUsageOf } from './field-usage.js';
 import {
   findBroadcast,
   findCarrier,
-  findConsumption,
   findLastReceived,
+  findReceipt,
   findSendOutcome,
   isRejection,
   kindNameAt,
@@ -365,7 +365,7 @@ function scoreNeighbors(history: History, witness: readonly number[], rows: read
       .filter((row) => row < center && history.participants[history.to[row]!] === actor)
       .map((row) => ({
         row,
-        at: findSendOutcome(history, row).arrivals.findLast((one) => findConsumption(history, one) <= center) ?? -1,
+        at: findSendOutcome(history, row).arrivals.findLast((one) => findReceipt(history, one) <= center) ?? -1,
       }))
       .filter(({ at }) => at >= 0)
       .sort((a, b) => b.at - a.at)

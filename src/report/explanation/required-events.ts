@@ -3,6 +3,7 @@ import {
   findCarrier,
   findCompletion,
   findLastReceived,
+  findReceipt,
   findSendOutcome,
   findTrigger,
   followsTimer,
@@ -42,7 +43,8 @@ export function findInput(history: History, row: number): number | undefined {
     return undefined;
   const input = findLastReceived(history, carrier);
   if (input === undefined) return undefined;
-  const arrivalOf = (send: number) => findSendOutcome(history, send).arrivals.findLast((one) => one < carrier) ?? -1;
+  const arrivalOf = (send: number) =>
+    findSendOutcome(history, send).arrivals.findLast((one) => findReceipt(history, one) < carrier) ?? -1;
   const request = kindNameAt(history, carrier) === 'relay send' ? history.ref[carrier]! : -1;
   return request >= 0 && arrivalOf(request) > arrivalOf(input) ? undefined : input;
 }
