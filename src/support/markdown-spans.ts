@@ -9,6 +9,8 @@ export interface MarkdownSpan {
   attributes: Record<string, string>;
   /** Its content as one line of plain text, in which code keeps its backticks. If it is malformed, the tag itself. */
   text: string;
+  /** The text of the paragraphs, list items or cells in which it stands, in the same form. */
+  paragraph: string;
   /** The innermost span that contains it. */
   parent: MarkdownSpan | undefined;
   /** `malformed` if its opening tag is not valid HTML, so that a page would show it as text. */
@@ -48,7 +50,14 @@ export function listMarkdownSpans(markdown: string): MarkdownSpan[] {
 
   function addSpan(tag: string, state: MarkdownSpan['state']): MarkdownSpan {
     const text = state === 'malformed' ? tag : '';
-    spans.push({ offset: advanceTo(tag), attributes: parseAttributes(tag), text, parent: open.at(-1), state });
+    spans.push({
+      offset: advanceTo(tag),
+      attributes: parseAttributes(tag),
+      text,
+      paragraph: '',
+      parent: open.at(-1),
+      state,
+    });
     return spans.at(-1)!;
   }
 
@@ -67,10 +76,17 @@ export function listMarkdownSpans(markdown: string): MarkdownSpan[] {
   for (const block of blocks) {
     if (block.map !== null) cursor = Math.max(cursor, lineOffsets[block.map[0]]);
     if (open.length === 0 && !/<span/i.test(block.content)) continue;
-    for (const token of listInlineTokens(block, env)) readInline(token);
+    const tokens = listInlineTokens(block, env);
+    const continued = [...open];
+    const count = spans.length;
+    for (const token of tokens) readInline(token);
+    const visible = tokens.filter(({ type, content }) => type !== 'html_inline' || !/^<\/?span[\s/>]/i.test(content));
+    const paragraph = visible.map(toPlainText).join('');
+    for (const span of [...continued, ...spans.slice(count)]) span.paragraph += `${paragraph} `;
     for (const span of open) span.text += ' ';
   }
-  for (const span of spans) span.text = span.text.replace(/\s+/g, ' ').trim();
+  for (const span of spans)
+    for (const field of ['text', 'paragraph'] as const) span[field] = span[field].replace(/\s+/g, ' ').trim();
   return spans;
 }
 

@@ -11,10 +11,13 @@ import {
 import { groupOverviewEntries, type Overview } from '../../report/html/overview-groups.js';
 import { renderOverviewPage } from '../../report/html/overview-page.js';
 import { renderHtmlReport } from '../../report/html/page.js';
+import { renderRequirementSections } from '../../report/html/requirement-list.js';
 import type { NodeLog } from '../../report/node-log.js';
 import type { Report } from '../../report/report.js';
+import type { RequirementResult } from '../../report/requirements.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { pluralize } from '../../support/pluralize.js';
+import { readFailedRequirements } from './failed-requirements.js';
 import { readNodeLogs, readTraffic } from './node-logs.js';
 import { isStream, writeOutputFile } from './output-paths.js';
 import { openPageFolder } from './page-folder.js';
@@ -37,6 +40,8 @@ export interface HtmlWriteOptions {
   isOverview?: boolean;
   /** HTML about all runs together. */
   summary?: string | undefined;
+  /** Those that have failed come first on the page. */
+  requirements?: readonly RequirementResult[] | undefined;
   /** What was tested. It is shown below the headline. */
   subject?: string;
   /** What the overview counts. The default is `run`. */
@@ -80,10 +85,19 @@ export function createHtmlWriter(file: string | undefined): HtmlWriter {
         overview.add(...single);
         single = undefined;
       }
-      const page = single === undefined ? overview.render(options) : renderPage(...single, undefined, options.summary);
+      const page =
+        single === undefined
+          ? overview.render(options)
+          : renderPage(...single, undefined, renderSingleSummary(options));
       writeOutputFile('--html', file, page);
     },
   };
+}
+
+/** The only run of a suite is the page itself, so its requirements need no links. */
+function renderSingleSummary({ requirements = [], summary = '' }: HtmlWriteOptions): string {
+  const sections = renderRequirementSections(readFailedRequirements(requirements), () => undefined);
+  return [...sections.map(({ html }) => html), summary].join('');
 }
 
 function createOverviewBuilder(file: string) {
@@ -115,7 +129,7 @@ function createOverviewBuilder(file: string) {
     } else omittedPages++;
   }
 
-  function render({ summary, subject, noun = 'run', next, arrange }: HtmlWriteOptions): string {
+  function render({ summary, requirements = [], subject, noun = 'run', next, arrange }: HtmlWriteOptions): string {
     pages?.removeOldPages();
     const addPage: PageAdder = (report, history, logs, traffic) =>
       pages?.add(
@@ -126,7 +140,10 @@ function createOverviewBuilder(file: string) {
     const notes = [subject ?? [], ...overview.notes, pages?.problem() ?? [], omittedPages === 0 ? [] : omitted].flat();
     const run = typeof next === 'object' ? entryOf.get(next) : undefined;
     const fix = typeof next === 'string' ? { text: next } : run && { cause: run.rule, row: run };
-    return renderOverviewPage({ subject, fix, ...overview, notes }, summary);
+    return renderOverviewPage(
+      { subject, fix, requirements: readFailedRequirements(requirements), ...overview, notes },
+      summary,
+    );
   }
 
   return { add, render };

@@ -201,7 +201,7 @@ testUnlessMissing(MISSING_BROWSER)('leads to the page of a failure and back, wit
     await tab.waitForURL(/run-1\.html$/);
     expect(await tab.innerText('header')).toContain('but account n1 held only 4');
     await tab.getByRole('link', { name: 'Overview' }).click();
-    await tab.waitForURL(pathToFileURL(file).href);
+    await tab.waitForURL(`${pathToFileURL(file).href}#run-1`);
     expect(await tab.innerText('.verdict')).toBe('1 of 2 passed, all as expected');
   } finally {
     await browser.close();

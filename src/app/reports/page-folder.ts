@@ -1,6 +1,6 @@
 import { lstatSync, readdirSync, rmdirSync, unlinkSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { linkToOverview } from '../../report/html/overview-page.js';
+import { linkToOverview, rowIdOfPage } from '../../report/html/overview-page.js';
 import { describeWriteFailure } from '../write-errors.js';
 import { makeDirectories } from './make-directories.js';
 import { readFileHead } from './output-kinds.js';
@@ -51,7 +51,8 @@ export function openPageFolder(overviewFile: string): PageFolder {
     try {
       makeDirectories(folder);
       const name = nextFreeName();
-      const text = MARKER + linkToOverview(page, `../${encodeURIComponent(basename(overviewFile))}`);
+      const text =
+        MARKER + linkToOverview(page, `../${encodeURIComponent(basename(overviewFile))}#${rowIdOfPage(name)}`);
       writeFileSync(join(folder, name), text, { flag: 'wx' });
       return `${encodeURIComponent(basename(folder))}/${name}`;
     } catch (error) {

@@ -24,7 +24,7 @@ export interface ReportExtras {
   overall?: Report | undefined;
   /** Keeps the known failures from failing in the JUnit file. */
   isExcused?: ExcuseTest | undefined;
-  /** Go into the JUnit file. */
+  /** Go into the JUnit and HTML files. */
   requirements?: readonly RequirementResult[] | undefined;
   html?: HtmlWriteOptions;
 }
@@ -77,7 +77,7 @@ export function createReportCollector(files: ReportFiles, isVerbose?: boolean): 
         );
       if (files.csv !== undefined) writeOutputFile('--csv', files.csv, renderCsv(all, unselected));
       if (files.markdown !== undefined) writeOutputFile('--markdown', files.markdown, toMarkdown(extras));
-      htmlWriter.write(extras.html);
+      htmlWriter.write({ ...extras.html, requirements: extras.requirements });
     },
   };
 }

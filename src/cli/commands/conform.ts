@@ -1,4 +1,3 @@
-import { dirname, relative } from 'node:path';
 import type { AppContext } from '../../app/context.js';
 import { EXIT, outcomeOfExitCode } from '../../app/exit-code.js';
 import { type FailureRecord, NO_LAST_FAILURE } from '../../app/last-failed.js';
@@ -209,10 +208,9 @@ async function printSuite(
       lines.flush();
       print(isVerbose ? `\n${formatConformanceResults(results, layout)}\n` : formatBriefVerdict(results, code, layout));
       const subject = `${summary.system}, ${summary.scenarios.started} of ${summary.scenarios.total} scenarios`;
-      const toHref = (path: string) => encodeURI(relative(dirname(flags.html ?? ''), path));
       const html = {
         isOverview: plannedRuns > 1,
-        summary: renderSummaryHtml(summary, additions, toHref),
+        summary: renderSummaryHtml(summary, additions),
         subject,
         next,
       };

@@ -40,7 +40,7 @@ export function listRequirementSections(results: readonly RequirementResult[], i
     const items = quoted.map((one) => {
       const isExplained = isAbridged && one.level === 'must';
       const observed = isExplained ? `Seen in ${listNames(one.failedIn!, 2)}.` : `In ${one.failedIn![0]}, ${one.why}`;
-      return { text: `${quoteRequirement(one)} ${observed}`, code: one.link, href: one.link };
+      return { text: `${quoteRequirement(one)} ${observed}`, code: one.link };
     });
     const others = own.slice(quoted.length).map((one) => `${one.name}${isSuspected(one) ? '?' : ''}`);
     const rest =

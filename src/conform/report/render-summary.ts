@@ -38,18 +38,13 @@ export function renderSummaryMarkdown(summary: ConformanceSummary, added?: Summa
   return `${[escapeMarkdown(describeScope(summary, added)), ...lines].join('\n')}\n`;
 }
 
-/** `toHref` turns a path from the current directory into a link of the page. */
-export function renderSummaryHtml(
-  summary: ConformanceSummary,
-  added?: SummaryAdditions,
-  toHref = (path: string) => path,
-): string {
-  const sections = listSections(summary, added).map(({ heading, items, link }) => {
-    const list = items.map(({ text, code, href, lines }) => {
-      const name = code ? `<code>${escapeXml(code)}</code>` : '';
-      const linked = href ? `<a href="${escapeXml(toHref(href))}">${name}</a>` : name;
+/** It lacks the failed requirements, which the page lists itself, with links to their runs. */
+export function renderSummaryHtml(summary: ConformanceSummary, added?: SummaryAdditions): string {
+  const sections = listOtherSections(summary, added, false).map(({ heading, items, link }) => {
+    const list = items.map(({ text, code, lines }) => {
+      const name = code ? ` <code>${escapeXml(code)}</code>` : '';
       const quoted = lines ? `<pre>${lines.map(escapeXml).join('\n')}</pre>` : '';
-      return `<li>${escapeXml(text)}${linked && ` ${linked}`}${quoted}</li>`;
+      return `<li>${escapeXml(text)}${name}${quoted}</li>`;
     });
     const more = link ? `<p><a href="#${link.id}">${escapeXml(link.text)}</a></p>` : '';
     return `<h2>${escapeXml(heading)}</h2><ul>${list.join('\n')}</ul>${more}`;
@@ -64,6 +59,16 @@ function listSections(
 ): SummarySection[] {
   return [
     ...listRequirementSections(summary.requirements ?? [], isAbridged),
+    ...listOtherSections(summary, added, isAbridged),
+  ];
+}
+
+function listOtherSections(
+  summary: ConformanceSummary,
+  added: SummaryAdditions | undefined,
+  isAbridged: boolean,
+): SummarySection[] {
+  return [
     ...(added?.sections ?? []),
     ...(summary.exits ? [{ heading: 'Exits', items: summary.exits.map((text) => ({ text })) }] : []),
     ...(summary.elections ? [{ heading: 'Elections', items: summary.elections.map((text) => ({ text })) }] : []),

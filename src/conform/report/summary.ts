@@ -261,8 +261,7 @@ function toUntestedItem(name: string, reasons: readonly Pick<Verdict, 'reason' |
 /** A part of a summary. `code` is a line to copy, and `lines` are quoted output. `link` leads to a part of the page that has more. */
 export interface SummarySection {
   heading: string;
-  /** `href` is the path that `code` links to, with an anchor. */
-  items: { text: string; code?: string; href?: string; lines?: string[] }[];
+  items: { text: string; code?: string; lines?: string[] }[];
   link?: { id: string; text: string };
 }
 

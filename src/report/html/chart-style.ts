@@ -15,5 +15,7 @@ export const CHART_CSS = `
 .band-labels i { border-left: 2px solid; background: color-mix(in srgb, currentColor 16%, transparent); } .band-labels a { padding: 0 4px; overflow: hidden; white-space: nowrap; text-overflow: ellipsis; text-decoration: none; } .band-labels a[href]:hover { text-decoration: underline; }
 .band-list { padding: 0; border: 0; color: var(--faint); } .band-list ul { max-height: 12rem; margin: 0; overflow-y: auto; overflow-wrap: anywhere; } .band-list small { font-size: inherit; }
 @media (min-width: 64rem) { .band-list.spare { display: none; } }
+@media (max-width: 63.99rem) { .band-labels { display: none; } .band-list ul { max-height: 5.3rem; padding-left: 1.1rem; } }
+@supports selector(::details-content) { @media (max-width: 63.99rem) { .band-list > summary { display: none; } .band-list::details-content { content-visibility: visible; } } }
 @media (max-width: 40rem) { .plot .minor text { display: none; } }
 `;

@@ -1,4 +1,5 @@
 import { oncePerHistory } from '../../../checkers/analysis/once-per-history.js';
+import { findFaultKind } from '../../history/fault-kinds.js';
 import type { History } from '../../history/history.js';
 import { nemesisLogOf } from '../../history/nemesis-log.js';
 import { truncateText } from '../../support/format-text.js';
@@ -30,17 +31,24 @@ export function findFaultBands(history: History, rows: ArrayLike<number>): Fault
   const positionOf = (row: number) => Math.min(lowerBoundOnAxis(rows, row), rows.length - 1);
   return findFaultPeriods(history)
     .filter(({ from }) => from <= rows[rows.length - 1]!)
-    .map(({ label, from, to, nodes }) => ({ label, from: positionOf(from), to: positionOf(to), nodes }));
+    .map(({ label, from, to, nodes, isCrash = false }) => ({
+      label,
+      from: positionOf(from),
+      to: positionOf(to),
+      nodes,
+      isCrash,
+    }));
 }
 
 function findImportedFaults(history: History): FaultPeriod[] {
-  return findNemesisFaults(nemesisLogOf(history)).map(({ label, begin, end, nodes }) => ({
+  return findNemesisFaults(nemesisLogOf(history)).map(({ label, begin, end, nodes, isCrash }) => ({
     label,
     from: begin.row,
     to: end?.row ?? Infinity,
     fromTime: begin.time,
     toTime: end?.time,
     nodes,
+    isCrash,
   }));
 }
 
@@ -50,6 +58,7 @@ function findLastingFaults(history: History): FaultBand[] {
     from: begin,
     to: end,
     nodes,
+    isCrash: name === 'down' || findFaultKind(name)?.stops === 'kill',
   }));
 }
 

@@ -9,6 +9,7 @@ import {
   type ReportWarning,
   reportTitle,
   rerunCommandOf,
+  scenarioNameOf,
 } from '../report.js';
 import { firstViolationPerRule } from '../violations.js';
 import { describeOutcome, renderChecksSection, renderViolationSection, ruleNameOf } from './sections.js';
@@ -22,6 +23,8 @@ export interface OverviewRow {
   sentence: string;
   /** The command that repeats the run. */
   rerun: string;
+  /** The name by which a requirement refers to the run's scenario. */
+  scenario?: string | undefined;
   /** The other rules that the run violated. */
   otherRules?: readonly string[];
   /** The run's page explains them. */
@@ -59,6 +62,7 @@ export function createOverviewEntry(report: Report): OverviewEntry {
     origin: [describeOrigin(report), ...line].filter(Boolean).join(', '),
     sentence: rule === undefined ? describeOutcome(report) : summaries.get(rule)!,
     rerun: rerunCommandOf(report),
+    scenario: report.file && scenarioNameOf(report.file),
     otherRules: [...summaries.keys()].filter((other) => other !== rule),
     warnings: listInSections(report, 'warnings'),
     kind,

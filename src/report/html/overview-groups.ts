@@ -1,6 +1,7 @@
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 import type { ReportOutcome } from '../outcome.js';
 import { type OverviewEntry, type OverviewRow, overviewGroupKey } from './overview-entry.js';
+import type { FailedRequirement } from './requirement-list.js';
 
 /** The content of a page about many runs. */
 export interface Overview {
@@ -10,6 +11,7 @@ export interface Overview {
   subject?: string | undefined;
   /** The lines below the headline. The first is the most prominent. */
   notes: readonly string[];
+  requirements?: readonly FailedRequirement[];
   fix?: OverviewFix | undefined;
   /** HTML about the progress of a search. */
   chart?: string | undefined;

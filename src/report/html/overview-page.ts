@@ -8,6 +8,8 @@ import { OUTCOME_LABELS } from '../outcome.js';
 import { renderHtmlDocument } from './document.js';
 import type { OverviewRow } from './overview-entry.js';
 import type { Overview, OverviewFix, OverviewGroup } from './overview-groups.js';
+import { renderRequirementSections, renderWithCode } from './requirement-list.js';
+import { COPY_SCRIPT, renderRerunCommand } from './rerun-command.js';
 
 /** The other rows of a group are folded, so that a frequent failure does not bury a rare one. */
 const MAX_OPEN_ROWS = 10;
@@ -15,22 +17,53 @@ const MAX_SENTENCE_LENGTH = 500;
 
 /** Renders a page that lists many runs by cause. `summary` is HTML about all runs together. */
 export function renderOverviewPage(overview: Overview, summary = ''): string {
-  const { kind, headline, subject, notes, fix, chart = '', groups } = overview;
-  const sections = groups.map(renderGroup);
+  const { kind, headline, subject, notes, requirements = [], fix, chart = '', groups } = overview;
+  const rows = groups.flatMap((group) => group.rows);
+  const ids = assignRowIds(rows);
+  const failed = renderRequirementSections(requirements, (name, why) => {
+    const seeds = rows.filter(({ scenario }) => scenario === name);
+    // Unexpected results come first, so the first seed has failed too.
+    const row = seeds.find(({ sentence }) => sentence === why) ?? seeds.at(0);
+    return row && (row.link ?? `#${ids.get(row)}`);
+  });
+  const contents = [
+    ...failed.map(({ id, heading, count }) => `<li><a href="#${id}">${heading} <small>${count}</small></a></li>`),
+    ...groups.map(renderContentsItem),
+  ];
+  const sections = groups.map((group, index) => renderGroup(group, index, ids));
   // The summary says what was not tested. That qualifies a pass, but matters less than a failure.
   if (summary !== '') sections.splice(kind === 'pass' ? 0 : sections.length, 0, `<section>${summary}</section>`);
-  return renderHtmlDocument(subject === undefined ? headline : `${headline}: ${subject}`, [
+  const parts = [
     `<style>${OVERVIEW_CSS}</style>`,
     `<header class="${kind}"><div class="top"><p class="verdict">${escapeXml(headline)}</p>`,
     `<p>${escapeXml(notes[0] ?? '')}</p></div></header><main class="overview">`,
+    failed[0]?.html ?? '',
     fix === undefined ? '' : renderFix(fix),
+    ...failed.slice(1).map(({ html }) => html),
     ...notes.slice(1).map((note) => `<p class="where">${escapeXml(note)}</p>`),
     chart,
-    renderWarningLinks(groups.flatMap(({ rows }) => rows)),
-    groups.length < 3 ? '' : `<ul class="contents">${groups.map(renderContentsItem).join('\n')}</ul>`,
+    renderWarningLinks(rows),
+    contents.length < 3 && failed.length === 0 ? '' : `<ul class="contents">${contents.join('\n')}</ul>`,
     ...sections,
     '</main>',
-  ]);
+  ];
+  return renderHtmlDocument(subject === undefined ? headline : `${headline}: ${subject}`, parts, COPY_SCRIPT);
+}
+
+/** Returns the ID of the first row that links to a page. It is the page's name, which the page knows before the overview exists. */
+export function rowIdOfPage(url: string): string {
+  return url.replace(/^.*\/|\.html(#.*)?$/g, '');
+}
+
+function assignRowIds(rows: readonly OverviewRow[]): Map<OverviewRow, string> {
+  const used = new Set<string>();
+  return new Map(
+    rows.map((row, index) => {
+      const id = row.link === undefined || used.has(rowIdOfPage(row.link)) ? `row-${index + 1}` : rowIdOfPage(row.link);
+      used.add(id);
+      return [row, id];
+    }),
+  );
 }
 
 /** Adds a link back to the overview at the top of a run's page. */
@@ -60,7 +93,7 @@ function renderFix({ cause, row, text }: OverviewFix): string {
   const run = row && [
     `<p class="because">${escapeXml(truncateText(firstLineOf(row.sentence), MAX_SENTENCE_LENGTH))}</p>`,
     `<p class="where">${escapeXml([row.title, row.origin].filter(Boolean).join(', '))}</p>`,
-    `<p>Rerun: <code>${escapeXml(row.rerun)}</code></p>`,
+    renderRerunCommand(row.rerun),
   ];
   return [
     '<section class="fix">',
@@ -83,14 +116,14 @@ function renderGroupTitle({ kind, cause, count, asExpected }: OverviewGroup): st
   return `${label} ${escapeXml(cause ?? '')} <small>${escapeXml(count)}${isExpectedFailure ? ', as expected' : ''}</small>`;
 }
 
-function renderGroup(group: OverviewGroup, index: number): string {
-  const rows = group.rows.map(renderRow);
+function renderGroup(group: OverviewGroup, index: number, ids: ReadonlyMap<OverviewRow, string>): string {
+  const rows = group.rows.map((row) => renderRow(row, ids.get(row)!));
   const isPass = group.kind === 'pass';
   const folded = isPass ? rows.splice(0) : rows.length > MAX_OPEN_ROWS + 1 ? rows.splice(MAX_OPEN_ROWS) : [];
   const description = describeRule(group.cause);
   return [
     `<section class="group" id="g${index + 1}"><h2>${renderGroupTitle(group)}</h2>`,
-    description === undefined ? '' : `<p class="rule">Rule: ${escapeXml(description)}</p>`,
+    description === undefined ? '' : `<p class="rule">Rule: ${renderWithCode(description)}</p>`,
     group.shrunk === undefined ? '' : `<pre>${escapeXml(group.shrunk)}</pre>`,
     ...rows,
     folded.length === 0
@@ -107,16 +140,19 @@ function describeRule(cause = ''): string | undefined {
   return CHECKERS[checker]?.rules?.[rule]?.says;
 }
 
-function renderRow({ title, origin, sentence, rerun, otherRules = [], link, details = '' }: OverviewRow): string {
+function renderRow(
+  { title, origin, sentence, rerun, otherRules = [], link, details = '' }: OverviewRow,
+  id: string,
+): string {
   const name = link === undefined ? escapeXml(title) : `<a href="${escapeXmlData(link)}">${escapeXml(title)}</a>`;
   // The lines after the first are a program's output, such as a stack trace.
   const shown = truncateText(firstLineOf(sentence), MAX_SENTENCE_LENGTH);
   const also = otherRules.length === 0 ? '' : `<small>Also violates ${escapeXml(otherRules.join(', '))}</small>`;
   return [
-    `<details class="run"><summary><div>${name}<small>${escapeXml(origin)}</small></div>`,
+    `<details class="run" id="${id}"><summary><div>${name}<small>${escapeXml(origin)}</small></div>`,
     `<div>${escapeXml(shown)}${also}</div></summary>`,
     shown === sentence ? '' : `<pre>${escapeXml(sentence)}</pre>`,
-    `<p>Rerun: <code>${escapeXml(rerun)}</code></p>${details}</details>`,
+    `${renderRerunCommand(rerun)}${details}</details>`,
   ].join('');
 }
 
@@ -136,7 +172,7 @@ const OVERVIEW_CSS = `
 .run { padding: .4rem 0; border-top: 0; border-bottom: 1px solid var(--line); } .run > p, .run > pre { margin: .5rem 0 0 1.6rem; } .run > section { margin: 1rem 0 .5rem 1.6rem; }
 .run > summary { position: relative; display: grid; gap: .2rem 1.5rem; padding-left: 1.6rem; font-size: 15px; line-height: 1.35; }
 .run > summary::before { content: "▸"; position: absolute; left: .6rem; color: var(--faint); } .run[open] > summary::before { content: "▾"; }
-.run > summary small { display: block; }
+.run { scroll-margin-top: 30vh; } .run:target > summary { background: var(--past-tint); } .run > summary small { display: block; }
 .more { border: 0; padding: 0; } .more > summary { padding: .4rem .6rem; color: var(--past); }
 @media (min-width: 50rem) { .run > summary { grid-template-columns: minmax(0, 1fr) minmax(0, 2fr); } }
 @media (max-width: 40rem) { .run > p, .run > pre, .run > section { margin-left: 0; } }

@@ -5,6 +5,7 @@ import type { History } from '../../history/history.js';
 import { listServers } from '../../history/member-lists.js';
 import { maskData, maskDocument, maskReportText } from '../../history/output-masking.js';
 import { hasRealTimes } from '../event-times.js';
+import { findReceipt } from '../explanation/messages.js';
 import type { NodeLog } from '../node-log.js';
 import { shownBodyOf, shownBodyTextOf } from '../shown-body.js';
 import { findFaultBands } from './fault-bands.js';
@@ -40,6 +41,7 @@ export function packHistory(
   const positions = new Int32Array(history.length).fill(-1);
   for (let i = 0; i < length; i++) positions[rows[i]!] = i;
   const consumedAt = findConsumingEvents(history);
+  const deliver = history.kindOf('relay', 'deliver');
   const distance = (i: number, row: number) => (row < 0 || positions[row]! < 0 ? 0 : Math.abs(i - positions[row]!));
   const transactions = new Map<number, number>([[-1, -1]]);
   const transactionNumber = (tx: number): number => {
@@ -56,6 +58,10 @@ export function packHistory(
     tx: (row) => transactionNumber(history.tx[row]!),
     ref: (row, i) => distance(i, history.ref[row]!),
     consumedAt: (row, i) => distance(i, consumedAt[row]!),
+    receipt(row) {
+      const place = history.kind[row] === deliver ? findReceipt(history, row) : row;
+      return place === Infinity ? -1 : 2 * (place - row);
+    },
   };
   const toPositions = (events: readonly number[]) => events.map((row) => positions[row]!).filter((at) => at >= 0);
   const focusPositions = toPositions(focus);

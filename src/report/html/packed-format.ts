@@ -12,7 +12,7 @@ export interface PackedMetadata {
   readonly processes: readonly Process[];
   readonly types: readonly string[];
   readonly participants: readonly string[];
-  /** Names of the nodes and of all members, whose lanes are drawn below those of the clients. */
+  /** Names of the nodes and of all members, whose lanes are drawn above those of the clients. */
   readonly nodes: readonly string[];
   /** Positions of the witness events, starting with those of the first violation. */
   readonly witness: readonly number[];
@@ -50,6 +50,8 @@ export interface FaultBand {
   to: number;
   /** The nodes whose lanes are shaded. Empty for a fault of the network. */
   nodes: readonly string[];
+  /** Whether it takes a node down. Where labels compete for room, crashes come first. */
+  isCrash?: boolean;
 }
 
 /** A log of one incarnation. */
@@ -71,10 +73,22 @@ export interface PlacedLog {
  * The integer columns, indexed by position.
  * - `row`: the event's index in the history, delta-encoded.
  * - `ref`: the distance back to the event's cause, or 0.
- * - `consumedAt`: the distance from a delivery to the event that consumes it, or 0.
+ * - `consumedAt`: the distance from a delivery to the first event that it may have influenced, or 0.
+ * - `receipt`: twice the distance in the history from a delivery to its `findReceipt`, or -1 if the message was never read.
  * - `tx`: a number shared by the events of one transaction, or -1.
  */
-export const PACKED_COLUMNS = ['row', 'kind', 'process', 'type', 'to', 'seq', 'tx', 'ref', 'consumedAt'] as const;
+export const PACKED_COLUMNS = [
+  'row',
+  'kind',
+  'process',
+  'type',
+  'to',
+  'seq',
+  'tx',
+  'ref',
+  'consumedAt',
+  'receipt',
+] as const;
 
 /** The number of event bodies that are compressed together. */
 export const EVENTS_PER_BLOCK = 4096;

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { launchBrowser, MISSING_BROWSER } from '../../../test/support/report/browser.js';
 import { HOSTILE_STRINGS } from '../../../test/support/report/hostile-strings.js';
+import { isOnScreen, RECORD_DRAWN_TEXT, waitForDrawn } from '../../../test/support/report/page-probes.js';
 import { SAMPLE_EVENTS, sampleHistory } from '../../../test/support/report/sample-history.js';
 import { sampleReport, sampleVerdict } from '../../../test/support/report/sample-report.js';
 import { playLostUpdate, sampleServicePage } from '../../../test/support/report/sample-service.js';
@@ -31,24 +32,6 @@ const WRITES_OF_SEVEN: Record<string, string> = {
   awdit: 'w 1 7\n',
   dbcop: '[x:=7]\n',
 };
-
-/** Makes the texts of the last drawing of the lanes available as `drawnText`. */
-const RECORD_DRAWN_TEXT = `{
-  const { prototype } = CanvasRenderingContext2D;
-  const { clearRect, fillText } = prototype;
-  window.drawnText = [];
-  prototype.clearRect = function (...args) { if (this.canvas.id === 'lanes') drawnText = []; clearRect.apply(this, args); };
-  prototype.fillText = function (...args) { if (this.canvas.id === 'lanes') drawnText.push(args[0]); fillText.apply(this, args); };
-}`;
-
-/** Waits until the timeline has drawn a text, and returns all texts of that drawing. */
-async function waitForDrawn(tab: Page, text: string | RegExp): Promise<string[]> {
-  for (let frame = 0; ; frame++) {
-    const texts = await tab.evaluate<string[]>('new Promise(requestAnimationFrame).then(() => drawnText)');
-    if (texts.some((drawn) => (typeof text === 'string' ? drawn === text : text.test(drawn)))) return texts;
-    if (frame > 300) throw new Error(`the timeline did not draw ${text}, but: ${texts.join(' / ')}`);
-  }
-}
 
 inBrowser('the HTML report in a browser', () => {
   let browser: Browser;
@@ -154,6 +137,7 @@ inBrowser('the HTML report in a browser', () => {
     await tab.keyboard.type('RELEASE request=1');
     await tab.keyboard.press('Enter');
     await waitForSelected('RELEASE request=1');
+    await tab.fill('#text', '');
     await tab.selectOption('#participant', 'n2');
     await tab.selectOption('#type', 'REPLY');
     const others = tab.locator('#events a:not([aria-current])', { hasNotText: 'REPLY' });
@@ -222,8 +206,8 @@ inBrowser('the HTML report in a browser', () => {
     const texts = await waitForDrawn(tab, /^ACCEPT slot 1/);
     expect(texts).toEqual(expect.arrayContaining(['n1 down', 'loss of ACCEPT from n1 to n2']));
     const ticks = texts.filter((text) => /^[\d.]+ ms$/.test(text)).map(Number.parseFloat);
-    expect(ticks.length).toBeGreaterThan(3);
-    expect(ticks).toEqual(ticks.toSorted((a, b) => a - b));
+    expect(ticks.length).toBeGreaterThan(1);
+    expect(ticks).toEqual([...new Set(ticks)].sort((a, b) => a - b));
     const witnessMs = Number.parseFloat(witness.split(/ +/)[1]!);
     expect([ticks[0]! <= witnessMs, witnessMs <= ticks.at(-1)!]).toEqual([true, true]);
 
@@ -360,12 +344,6 @@ inBrowser('the HTML report in a browser', () => {
     expect(await countElements(hostile)).toBe(await countElements(hostile.map((_, i) => `harmless ${i}`)));
   });
 });
-
-async function isOnScreen(tab: Page, selector: string): Promise<boolean> {
-  const element = tab.locator(selector).first();
-  const { y, height } = (await element.boundingBox())!;
-  return (await element.isVisible()) && y >= 0 && y + height <= tab.viewportSize()!.height;
-}
 
 const DESKTOP = { viewport: { width: 1440, height: 900 } };
 const FUNDS_CHECKED_EARLY = 'scenarios/mutex-ledger/mutant-funds-checked-early.yaml';

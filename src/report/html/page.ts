@@ -1,4 +1,5 @@
 import { findingIdOf } from '../../../checkers/core/finding-id.js';
+import type { Violation } from '../../../checkers/core/verdict.js';
 import { sortByOccurrence } from '../../../checkers/core/violation-order.js';
 import type { CapturedTraffic } from '../../history/exchange.js';
 import { createHappensBefore } from '../../history/happens-before.js';
@@ -27,7 +28,9 @@ import {
 } from '../violations.js';
 import { renderSequenceDiagram } from './diagram.js';
 import { renderHtmlDocument } from './document.js';
-import { KEY_HINTS, PANES_CSS } from './panes.js';
+import { CHART_SWITCH, KEY_HINTS, PANES_CSS } from './panes.js';
+import { findSectionOverlap } from './pictures/critical-sections.js';
+import { COPY_SCRIPT, renderCopyButton, renderRerunCommand } from './rerun-command.js';
 import { type RunLandmark, renderRunChart } from './run-chart.js';
 import { describeOutcome, renderChecksSection, renderSummary, renderViolationSection, ruleNameOf } from './sections.js';
 import { renderTimelineSection } from './timeline-section.js';
@@ -55,7 +58,6 @@ export function renderHtmlReport(
   traffic?: CapturedTraffic,
 ): string {
   rememberHistorySecrets(history);
-  const title = reportTitle(report);
   const all = numberViolations(report.checks).filter(
     ({ number }) => violationNumber === undefined || number === violationNumber,
   );
@@ -73,10 +75,8 @@ export function renderHtmlReport(
   const witness = new Set(featured.flatMap(({ violation }) => [...witnessRowsOf(violation)]));
   const opening = featured[0]?.violation;
   const focus = opening === undefined ? [] : [...opening.events, ...opening.steps.flatMap(({ events }) => events)];
-  const rows =
-    violationNumber === undefined
-      ? Int32Array.from({ length: history.length }, (_, row) => row)
-      : causalPastRows(history, witness);
+  const isExcerpt = violationNumber !== undefined;
+  const rows = isExcerpt ? causalPastRows(history, witness) : Int32Array.from(Array(history.length).keys());
   // Caveats qualify a pass. Above a violation they would only push its evidence down.
   const caveats = caveatsOf(report).map((caveat) => `<p>${escapeXml(caveat)}</p>`);
   const hasNotesSection = headline !== undefined && caveats.length > 0;
@@ -92,7 +92,7 @@ export function renderHtmlReport(
     ...{ history, logs, traffic, report, opening, focusTime },
     leading: leading.map(({ violation }) => violation),
     cited: new Set(cited),
-    isExcerpt: violationNumber !== undefined,
+    isExcerpt,
   });
   const overview = `${added?.summary ?? ''}${summary}`;
   const views = [
@@ -102,35 +102,24 @@ export function renderHtmlReport(
     ...(added?.view ? [[added.view.id, added.view.name]] : []),
     ...(featured.length === 0 ? [] : [['results', hasNotesSection ? 'Checks and notes' : 'Checks']]),
   ];
+  const states = violationNumber === undefined ? renderNodeStates(report.nodeStates) : '';
   const results = [
     '<div id="results">',
-    ...(others.length === 0
-      ? []
-      : [`<section><h2>More violations</h2><ul>${others.map(renderViolationItem).join('')}</ul></section>`]),
+    groups.length === 0 ? states : '',
+    others.length === 0 ? '' : renderOtherViolations(others),
     renderChecksSection(report),
     ...(hasNotesSection ? [`<section id="notes"><h2>Notes</h2>${caveats.join('')}</section>`] : []),
-    `<section><h2>Statistics</h2><pre>${escapeXml(
-      formatStatistics(history, PLAIN_LAYOUT)
-        .map((one) => one.trim())
-        .join('\n'),
-    ).replaceAll('&#10;', '\n')}</pre>`,
-    `<p>Rerun: <code>${escapeXml(rerunCommandOf(report))}</code></p></section>`,
+    renderStatistics(report, history),
     '</div>',
   ];
   const parts = [
     `<style>${PANES_CSS}</style>`,
-    `<header class="${outcome.kind}"><div class="top"><p class="verdict">${OUTCOME_LABELS[outcome.kind]}</p><h1 class="title">${escapeXml(title)}</h1>`,
-    `<p class="where">${escapeXml(describeOrigin(report))}</p></div>`,
-    `<p class="because">${renderSummary(headline?.violation ?? { summary: describeOutcome(report) })}</p>`,
-    ...describeRuledOutLevels(report.checks).map((sentence) => `<p>${escapeXml(sentence)}</p>`),
-    ...(report.broken === undefined || report.broken === outcome.summary
-      ? []
-      : [`<p>The run broke: ${escapeXml(report.broken)}</p>`]),
+    ...renderVerdict(report, headline?.violation),
     ...(hasNotesSection ? [] : caveats),
     `</header><main class="panes${featured.length === 0 ? ' no-violation' : ''}${violationNumber === undefined ? '' : ' excerpt'}">`,
     // The chart is about the whole run, and the page of one violation lacks most of its events.
-    violationNumber === undefined ? renderRunChart(history, report.checks, listLandmarks(leading)) : '',
-    `<nav id="views" class="pane-bar" aria-label="Views">${views.map(([id, name]) => `<a href="#${id}">${name}</a>`).join('')}</nav>`,
+    violationNumber === undefined ? renderRunChart(history, report.checks, listLandmarks(history, leading)) : '',
+    `<nav id="views" class="pane-bar" aria-label="Views">${views.map(([id, name]) => `<a href="#${id}">${name}</a>`).join('')}${CHART_SWITCH}</nav>`,
     `<p id="explanation-title" class="pane-bar">${featured.length === 0 ? 'Result' : 'Explanation'}</p>`,
     renderViolationLinks(leading),
     overview === '' ? '' : `<div id="summary">${overview}</div>`,
@@ -141,12 +130,13 @@ export function renderHtmlReport(
       renderViolationSection(history, first!, {
         isInHeadline: first === headline,
         hasTimeline: true,
+        isFirst: i === 0,
+        addition: i === 0 ? states : '',
         related,
         explained: explained[i],
         traffic,
       }),
     ),
-    violationNumber === undefined ? renderNodeStates(report.nodeStates) : '',
     featured.length === 0 ? renderFirstEvents(history) : '',
     '</div>',
     renderTimelineSection(history, { rows, witness, focus, openingFault, logs, traffic: added?.traffic }),
@@ -154,7 +144,22 @@ export function renderHtmlReport(
     ...(featured.length === 0 ? [] : results),
     `</main>${KEY_HINTS}`,
   ];
-  return renderHtmlDocument(`${outcome.kind}: ${title}`, parts, script);
+  return renderHtmlDocument(`${outcome.kind}: ${reportTitle(report)}`, parts, COPY_SCRIPT + script);
+}
+
+/** Opens the header, and renders the outcome with its reason. `violation` is the one in the headline. */
+function renderVerdict(report: Report, violation: Violation | undefined): string[] {
+  const outcome = deriveReportOutcome(report);
+  const title = reportTitle(report);
+  return [
+    `<header class="${outcome.kind}"><div class="top"><p class="verdict">${OUTCOME_LABELS[outcome.kind]}</p><h1 class="title">${escapeXml(title)}</h1>`,
+    `<p class="where">${escapeXml(describeOrigin(report))}</p>${renderCopyButton(rerunCommandOf(report), 'Copy rerun command')}</div>`,
+    `<p class="because">${renderSummary(violation ?? { summary: describeOutcome(report) })}</p>`,
+    ...describeRuledOutLevels(report.checks).map((sentence) => `<p>${escapeXml(sentence)}</p>`),
+    ...(report.broken === undefined || report.broken === outcome.summary
+      ? []
+      : [`<p>The run broke: ${escapeXml(report.broken)}</p>`]),
+  ];
 }
 
 /** The evidence against members is often a final read, long after the cause. Returns the last fault of the explanation. */
@@ -165,11 +170,11 @@ function findOpeningFault(history: History, steps: readonly ExplanationStep[]): 
     .findLast((row) => ['fault begin', 'run lost-reply'].includes(kindNameAt(history, row)));
 }
 
-/** Marks each violation at its last event, where it has become certain. */
-function listLandmarks(violations: readonly NumberedViolation[]): RunLandmark[] {
+/** Marks each violation for as long as it lasted, or else at its last event, where it has become certain. */
+function listLandmarks(history: History, violations: readonly NumberedViolation[]): RunLandmark[] {
   return violations.flatMap((one) => {
-    const event = one.violation.events.at(-1);
-    return event === undefined ? [] : { label: ruleNameOf(one), event };
+    const [event, until] = findSectionOverlap(history, one.violation) ?? [one.violation.events.at(-1)];
+    return event === undefined ? [] : { label: ruleNameOf(one), event, until };
   });
 }
 
@@ -178,8 +183,17 @@ function renderViolationLinks(violations: readonly NumberedViolation[]): string 
   return links.length < 2 ? '' : `<nav id="violations" aria-label="Violations">${links.join('')}</nav>`;
 }
 
-function renderViolationItem({ checker, violation }: NumberedViolation): string {
-  return `<li>${escapeXml(violation.summary)} <small>${escapeXml(findingIdOf(checker, violation))}</small></li>`;
+function renderOtherViolations(others: readonly NumberedViolation[]): string {
+  const items = others.map(
+    ({ checker, violation }) =>
+      `<li>${escapeXml(violation.summary)} <small>${escapeXml(findingIdOf(checker, violation))}</small></li>`,
+  );
+  return `<section><h2>More violations</h2><ul>${items.join('')}</ul></section>`;
+}
+
+function renderStatistics(report: Report, history: History): string {
+  const lines = formatStatistics(history, PLAIN_LAYOUT).map((line) => escapeXml(line.trim()));
+  return `<section><h2>Statistics</h2><pre>${lines.join('\n')}</pre>\n${renderRerunCommand(rerunCommandOf(report))}</section>`;
 }
 
 /** Renders the first events of a run that has no violations. */

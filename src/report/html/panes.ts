@@ -7,12 +7,13 @@ export const PANES_CSS = `
 .pane-bar { display: flex; align-items: center; height: 32px; margin: 0; padding: 0 .8rem; border-bottom: 1px solid var(--line); background: var(--panel); color: var(--faint); font-size: 13px; font-weight: 600; }
 #views { margin: .6rem -1rem 0; padding: 0 .2rem; } #views a { padding: 0 .8rem; color: inherit; line-height: 31px; text-decoration: none; white-space: nowrap; } #views a:hover { color: var(--text); }
 #run-chart { margin: 0; padding: .5rem 0 0; border: 0; } #run-chart .chart { margin: 0; } [data-view] #run-chart .plot > svg { cursor: pointer; } .plot .cursor { stroke: var(--text); stroke-dasharray: 2 2; }
-#explanation-title, #violations, #keys { display: none; } :is(.no-violation #results, #summary) > section:first-child { margin-top: 0; border: 0; }
+#chart-switch { height: 24px; margin: 0 .4rem 0 auto; line-height: 22px; } [data-view] :is(.steps, .repeats) li:has(a) { cursor: pointer; }
+#explanation-title, #violations, #keys, #chart-switch { display: none; } :is(.no-violation #results, #summary) > section:first-child { margin-top: 0; border: 0; }
 @media screen and (min-width: 64rem) and (min-height: 36rem) {
 body[data-view] { --panes: fixed; display: flex; flex-direction: column; height: 100vh; } [data-view] > header { flex: none; max-height: 25vh; overflow-y: auto; }
 [data-view] .panes { flex: 1; min-height: 0; padding: 0; display: grid; grid-template: "chart chart chart" auto "title views details" auto "violations view details" auto "explanation view details" minmax(0, 1fr) / minmax(0, 27fr) minmax(0, 52fr) minmax(0, 21fr); }
 [data-view] #run-chart { grid-area: chart; max-height: 40vh; padding: .4rem 1rem .2rem; overflow-y: auto; border-bottom: 1px solid var(--line); }
-[data-view] #views { grid-area: views; margin: 0; } [data-view] #views [aria-current] { color: var(--text); box-shadow: inset 0 -2px var(--past); } [data-view] #explanation-title { grid-area: title; display: flex; }
+[data-view] #chart-switch:not([hidden]) { display: block; } [data-view] #views { grid-area: views; margin: 0; } [data-view] #views [aria-current] { color: var(--text); box-shadow: inset 0 -2px var(--past); } [data-view] #explanation-title { grid-area: title; display: flex; }
 [data-view] #violations { grid-area: violations; display: block; max-height: 6.6rem; overflow-y: auto; border-bottom: 1px solid var(--line); font-size: 13px; }
 #violations a { display: block; padding: .1rem .8rem; color: inherit; text-decoration: none; } #violations a:hover { background: var(--panel); } #violations a[aria-current] { background: var(--bad-tint); box-shadow: inset 3px 0 var(--bad); font-weight: 600; }
 [data-view] :is(#diagram, .violation.current, .story, .first-events) { display: contents; } [data-view] :is(.violation:not(.current), #timeline > h2, #traffic > h2, .first-events > h2) { display: none; }
@@ -30,6 +31,8 @@ body[data-view] { --panes: fixed; display: flex; flex-direction: column; height:
 [data-view] #keys { display: flex; flex-wrap: wrap; gap: 0 1.2rem; padding: .2rem 1rem; border-top: 1px solid var(--line); background: var(--panel); color: var(--faint); font-size: 12px; }
 }
 `;
+
+export const CHART_SWITCH = '<button type="button" id="chart-switch" hidden></button>';
 
 export const KEY_HINTS = `<footer id="keys">
 <span><kbd>j</kbd> <kbd>k</kbd> line of the diagram</span><span><kbd>←</kbd> <kbd>→</kbd> event</span><span><kbd>n</kbd> <kbd>p</kbd> violation</span>

@@ -24,6 +24,7 @@ const MIN_OPERATIONS_FOR_BREAKS = 10;
 
 /** Rare outcomes come last, so that they are drawn on top. */
 const OUTCOME_LABELS = { ok: 'ok', fail: 'failed', info: 'indeterminate' };
+const BAND_PRIORITY = { violation: 2, crash: 1, other: 0 };
 const CROSS = 'M-4 -4L4 4M-4 4L4 -4';
 const TRIANGLE = 'M-5 -5H5L0 4z';
 
@@ -42,6 +43,8 @@ interface PlottedOperation {
 export interface RunLandmark {
   label: string;
   event: number;
+  /** The event at which it ends, if it lasts. */
+  until?: number | undefined;
 }
 
 /**
@@ -90,13 +93,21 @@ export function renderRunChart(
     }),
   }));
   const bands: ChartBand[] = [
-    ...landmarks.map(({ label, event }) => ({ label, style: 'failure', start: clock.at(event), event })),
-    ...faults.map(({ label, from, to, nodes, fromTime, toTime }) => {
+    ...landmarks.map(({ label, event, until = event }) => ({
+      label,
+      style: 'failure',
+      start: clock.at(event),
+      end: clock.at(until),
+      event,
+      priority: BAND_PRIORITY.violation,
+    })),
+    ...faults.map(({ label, from, to, nodes, fromTime, toTime, isCrash }) => {
       const rows = [...new Set(nodes.flatMap((node) => rowOf.get(node) ?? []))];
       const start = clock.at(from, fromTime);
       const end = clock.at(to, toTime);
       const event = Math.min(from, history.length - 1);
-      return { label, style: 'fault', start, end, rows: rows.length === 0 ? undefined : rows, event };
+      const priority = isCrash ? BAND_PRIORITY.crash : BAND_PRIORITY.other;
+      return { label, style: 'fault', start, end, rows: rows.length === 0 ? undefined : rows, event, priority };
     }),
   ];
   const maxRowHeight = operations.length <= FEW_OPERATIONS ? LOW_ROW_HEIGHT : MAX_ROW_HEIGHT;

@@ -27,6 +27,9 @@ const MAX_REPEAT_LINKS = 2;
 export function renderViolationSection(history: History, entry: FeaturedViolation, options: SectionOptions): string {
   const { violation, number } = entry;
   const { isInHeadline, hasTimeline, related = [], traffic } = options;
+  // An address without a violation means the first.
+  const prefix = options.isFirst === false ? `v${number}/` : '';
+  const linkTo = (row: number) => (hasTimeline ? `<a href="#${prefix}e${row}">#${row}</a>` : `#${row}`);
   const explained = options.explained ?? explainViolation(history, entry, related);
   const { rows: selected, ...story } = explained.story;
   const lostReplies = explained.explanation.steps
@@ -43,7 +46,7 @@ export function renderViolationSection(history: History, entry: FeaturedViolatio
       : renderSequenceDiagram(history, rows, witnessRowsOf(violation), { ...story, steps, exchanges, traffic });
   const relatedItems = related.map((one, i) => {
     const ownPicture = pictures[i + 1] === picture ? '' : (pictures[i + 1] ?? '');
-    const evidence = `${renderEvidence(one, hasTimeline)}${ownPicture}`;
+    const evidence = `${renderEvidence(one, linkTo)}${ownPicture}`;
     const count = (one.more ?? 0) === 0 ? '' : ` (${formatThousands(one.more! + 1)} times)`;
     const summary = `${escapeXml(one.violation.summary)} <small>${escapeXml(ruleNameOf(one))}${count}</small>`;
     return `<details id="v${one.number}"><summary>${summary}</summary>${evidence}</details>`;
@@ -52,9 +55,10 @@ export function renderViolationSection(history: History, entry: FeaturedViolatio
     `<section id="v${number}" class="violation${isInHeadline ? ' first' : ''}">`,
     `<div class="story${diagram === '' ? '' : ' beside'}${picture === undefined ? '' : ' illustrated'}"><div class="explanation">`,
     isInHeadline ? '' : `<h2>${renderSummary(violation)}</h2>`,
-    renderEvidence(entry, hasTimeline),
+    renderEvidence(entry, linkTo),
     picture ?? '',
-    renderCauseSteps(explained.explanation.steps, hasTimeline),
+    renderCauseSteps(explained.explanation.steps, linkTo),
+    options.addition ?? '',
     related.length === 0 ? '' : `<h3>Probably the same cause</h3><div class="related">${relatedItems.join('')}</div>`,
     `</div>${diagram}</div></section>`,
   ].join('\n');
@@ -71,6 +75,10 @@ export interface FeaturedViolation extends NumberedViolation {
 interface SectionOptions {
   isInHeadline: boolean;
   hasTimeline: boolean;
+  /** False if the page has another violation before it. */
+  isFirst?: boolean;
+  /** HTML that follows the steps. */
+  addition?: string;
   related?: readonly FeaturedViolation[];
   /** By default it is explained from the history alone. */
   explained?: ReturnType<typeof explainViolation> | undefined;
@@ -78,9 +86,8 @@ interface SectionOptions {
 }
 
 /** Renders a violation's rule, its steps and the count of its repeats. */
-function renderEvidence(entry: FeaturedViolation, hasTimeline: boolean): string {
+function renderEvidence(entry: FeaturedViolation, linkTo: (row: number) => string): string {
   const { violation, more = 0, repeats = [] } = entry;
-  const linkTo = (row: number) => (hasTimeline ? `<a href="#e${row}">#${row}</a>` : `#${row}`);
   const steps = stepsInTimeOrder(violation).map(({ why, events }) => {
     const links = events.length === 0 ? '' : ` <small>${events.map(linkTo).join(', ')}</small>`;
     return `<li>${escapeXml(why)}${links}</li>`;

@@ -16,13 +16,16 @@ section { margin-top: 1.4rem; padding-top: 1rem; border-top: 1px solid var(--lin
 button, select, input[type=search], .button { height: 28px; padding: 0 .6rem; border: 1px solid var(--line); border-radius: 5px; background: var(--page); color: var(--text); font: 13px/26px system-ui, sans-serif; }
 .button { display: inline-block; } button, .button { cursor: pointer; text-decoration: none; white-space: nowrap; } :is(button, select, .button):hover { border-color: var(--faint); } input { accent-color: var(--past); }
 .button.primary { border-color: var(--past); background: var(--past); color: var(--page); font-weight: 600; } :focus-visible { outline: 2px solid var(--past); outline-offset: -2px; }
+button.copy { display: none; height: 24px; line-height: 22px; } .can-copy button.copy { display: inline-block; } .command { -webkit-user-select: all; user-select: all; }
 kbd { padding: 0 .3rem; border: 1px solid var(--line); border-radius: 3px; background: var(--page); color: var(--text); font: 11px/16px ui-monospace, monospace; }
 details { border-top: 1px solid var(--line); padding: .5rem 0; } summary { cursor: pointer; overflow-wrap: anywhere; } summary span { display: block; color: var(--faint); }
 details.pass b { color: var(--good); } details.fail b, details.missed b, details.broken b, details.unreadable b { color: var(--bad); } details.unknown b { color: var(--open); }
 table { border-collapse: collapse; width: 100%; } th { font-weight: 600; } td:first-child, th { white-space: nowrap; } td, th { padding: .25rem .8rem .25rem 0; text-align: left; vertical-align: top; overflow-wrap: anywhere; }
 tr.pass td:first-child { color: var(--good); } tr.fail td:first-child { color: var(--bad); } tr.unknown td:first-child { color: var(--open); } tr.idle { color: var(--faint); }
 pre, code { font: 13px/1.5 ui-monospace, monospace; white-space: pre-wrap; overflow-wrap: anywhere; }
+.requirements { margin-top: .8rem; padding: 0; border: 0; } .requirement { margin: .4rem 0; padding-left: .7rem; border-left: 2px solid var(--line); overflow-wrap: anywhere; } .requirement p { margin: 0; }
+.requirement > p + p, .requirement details { font-size: 13px; } .requirement details { padding: 0; border: 0; } .requirement summary { color: var(--faint); } .requirement blockquote { margin: .2rem 0; padding: .4rem .6rem; background: var(--panel); }
 pre.counters { white-space: pre; overflow-x: auto; }
 @media (max-width: 40rem) { .top .where { flex: 100%; } .top h1 { flex: 1 1 12rem; } tr, td { display: block; } tr { padding: .3rem 0; } td:first-child { float: left; min-width: 3.5rem; } td, th { padding: 0 .4rem 0 0; } td:last-child { clear: both; } }
-@media print { section { break-inside: avoid; } }
+@media print { .can-copy button.copy { display: none; } section { break-inside: avoid; } }
 `;

@@ -14,8 +14,10 @@ export interface ChartBand {
   end?: number | undefined;
   /** The indexes of the rows to shade. The default is all of them. */
   rows?: readonly number[] | undefined;
-  /** The event to which the label links. */
+  /** The event to which the band and its label lead. */
   event?: number;
+  /** A band with a higher one gets its label first, is listed first, and lies on top. The default is 0. */
+  priority?: number;
 }
 
 export interface ChartLine {
@@ -182,7 +184,8 @@ function listAxisTicks({ end, breaks = [] }: ChartAxis, { x }: Geometry) {
     const own = Array.from({ length: Math.floor(bounds[i + 1] / step) - first + 1 }, (_, k) => (first + k) * step);
     for (const tick of own.length > 0 ? own : [bounds[i]]) {
       const hasRoom = ticks.length === 0 || x(tick) - x(ticks.at(-1)!.tick) >= MIN_TIME_TICK_DISTANCE;
-      if (hasRoom) ticks.push({ tick, label: own.length > 0 ? tick : Number(tick.toPrecision(3)) });
+      const label = own.length > 0 ? tick : Number(tick.toPrecision(3));
+      if (hasRoom && label !== ticks.at(-1)?.label) ticks.push({ tick, label });
     }
   }
   return ticks;
@@ -221,7 +224,7 @@ function renderLine({ style, steps }: ChartLine, { x, y }: Geometry): string {
 /** Bands that would look the same are drawn once. */
 function renderBands(bands: readonly ChartBand[], { x, rowHeight, height }: Geometry): string[] {
   const shapes = new Map<string, string>();
-  for (const { label, style, start, end = start, rows } of bands) {
+  for (const { label, style, start, end = start, rows, event } of bands.toSorted((a, b) => byPriority(b, a))) {
     const left = Math.round(x(start));
     const right = Math.round(x(end));
     const areas = rows?.map((row) => [row * rowHeight, rowHeight]) ?? [[0, height]];
@@ -232,7 +235,7 @@ function renderBands(bands: readonly ChartBand[], { x, rowHeight, height }: Geom
     getOrCreate(
       shapes,
       `${style} ${shape}`,
-      () => `<g class="band ${style}"><title>${escapeXml(label)}</title>${shape.join('')}</g>`,
+      () => `<g class="band ${style}"${renderEventData(event)}><title>${escapeXml(label)}</title>${shape.join('')}</g>`,
     );
   }
   return [...shapes.values()];
@@ -256,7 +259,7 @@ function placeLabels(bands: readonly ChartBand[], { x }: Geometry): PlacedLabel[
   const rows = Array.from({ length: MAX_LABEL_ROWS }, (): PlacedLabel[] => []);
   const isInstant = ({ start, end = start }: ChartBand) => Number(x(end) - x(start) < 1);
   // An instant fits in more places, so it chooses last.
-  for (const band of bands.toSorted((a, b) => isInstant(a) - isInstant(b))) {
+  for (const band of bands.toSorted((a, b) => byPriority(a, b) || isInstant(a) - isInstant(b))) {
     const text = truncateText(band.label, MAX_LABEL_LENGTH);
     const width = text.length * CHARACTER_WIDTH + 8;
     const start = Math.round(x(band.start));
@@ -279,20 +282,31 @@ function renderBandLabel({ band, text, start, end, from }: PlacedLabel, index: n
     from < start
       ? `right:${percent(WIDTH - start)};max-width:${percent(index === 0 ? start : start - from)}`
       : `left:${percent(start)};max-width:${percent((row[index + 1]?.from ?? WIDTH) - start)}`;
-  const bar = `<i class="band ${band.style}" style="left:${percent(start)};width:${percent(end - start)}"></i>`;
+  const bar = `<i class="band ${band.style}" style="left:${percent(start)};width:${percent(end - start)}"${renderEventData(band.event)}></i>`;
   return `${bar}<a class="band ${band.style}" style="${place}" title="${escapeXml(band.label)}"${renderHref(band)}>${escapeXml(text)}</a>`;
 }
 
 /** Names the bands in full. It is needed where labels have no room, which on a phone is always. */
 function renderBandList(bands: readonly ChartBand[], { format }: ChartAxis, unlabelled: number): string {
   if (bands.length === 0) return '';
-  const items = bands.slice(0, MAX_LISTED_BANDS).map((band) => {
-    const [start, end] = [band.start, band.end ?? band.start].map((at) => formatRounded(at, format));
-    return `<li><a${renderHref(band)}>${escapeXml(band.label)}</a> <small>${start === end ? start : `${start} to ${end}`}</small></li>`;
-  });
+  const items = bands
+    .toSorted(byPriority)
+    .slice(0, MAX_LISTED_BANDS)
+    .map((band) => {
+      const [start, end] = [band.start, band.end ?? band.start].map((at) => formatRounded(at, format));
+      return `<li><a${renderHref(band)}>${escapeXml(band.label)}</a> <small>${start === end ? start : `${start} to ${end}`}</small></li>`;
+    });
   if (bands.length > items.length) items.push(`<li>and ${formatThousands(bands.length - items.length)} more</li>`);
   const note = unlabelled === 0 ? '' : ` (no room above for ${formatThousands(unlabelled)})`;
   return `<details class="band-list${unlabelled === 0 ? ' spare' : ''}"><summary>All labels${note}</summary><ul>${items.join('')}</ul></details>`;
+}
+
+function byPriority(a: ChartBand, b: ChartBand): number {
+  return (b.priority ?? 0) - (a.priority ?? 0);
+}
+
+function renderEventData(event: number | undefined): string {
+  return event === undefined ? '' : ` data-event="${event}"`;
 }
 
 function renderHref({ event }: ChartBand): string {

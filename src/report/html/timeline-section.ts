@@ -11,7 +11,7 @@ const TIMELINE_MARKUP = `<section id="timeline" hidden><h2>Timeline</h2>
 <form id="search" role="search">
 <select id="participant" aria-label="Participant"><option>Everyone</option></select>
 <select id="type" aria-label="Type"><option>All types</option></select>
-<input id="text" type="search" size="10" placeholder="Find text" aria-label="Text"> <output id="found"></output>
+<input id="text" type="search" size="10" placeholder="Find text" aria-label="Text"><button type="button" id="find-previous" aria-label="Previous match">↑</button><button type="button" id="find-next" aria-label="Next match">↓</button> <output id="found"></output>
 <span class="zoom"><label><input id="even" type="checkbox" checked> evenly spaced</label>
 <button type="button" id="zoom-out" aria-label="Zoom out">−</button><button type="button" id="zoom-in" aria-label="Zoom in">+</button><button type="button" id="zoom-all">All</button><button type="button" id="zoom-focus">Violation</button></span>
 </form>

@@ -40,7 +40,7 @@ test('a gap quotes its sentence and links to it, in every format', async () => {
   ]);
   expect(read('a.xml')).toContain(`<failure type="requirement" message="${sentence}">`);
   expect(read('a.html')).toContain(sentence);
-  expect(read('a.html')).toMatch(new RegExp(`<a href="[^"]*${link}">`));
+  expect(read('a.html')).toMatch(new RegExp(`<summary>[^<]*${link}[^<]*</summary><blockquote>`));
 });
 
 test('a failure that needs a probe step is not shrunk', async () => {

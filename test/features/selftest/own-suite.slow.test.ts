@@ -129,7 +129,7 @@ test("conform quotes the user's sentence as text, and links to it, in every form
   expect(out).toContain(`Requirement doubles: "${SENTENCE}"\n${relative('', pathOf('complete/SPEC.md'))}#doubles\n`);
   expect((out + err).split('\n').find((line) => line.startsWith('::error'))).toContain(SENTENCE);
   expect(read('a.xml')).toContain('<failure type="requirement" message="The `value` must be 2 × n, and &lt;script&gt;');
-  expect(read('a.html')).toContain(`<a href="${encodeURI('complete/SPEC.md')}#doubles">`);
+  expect(read('a.html')).toContain('<blockquote>The <code>value</code> must be 2 × n, and &lt;script&gt;');
   expect(read('a.html')).not.toContain('and <script>');
 });
 

@@ -10,26 +10,31 @@ import { type PictureInterval, renderIntervals } from './intervals.js';
 type Section = ReturnType<typeof readSection>;
 
 /** Draws the two critical sections that a violation of mutual exclusion names, each with the wait before it. */
-export function renderCriticalSectionsPicture(history: History, { rule, events }: Violation): string | undefined {
-  const spec = history.header.spec.mutualExclusion;
-  if (spec === undefined) return undefined;
-  const enter = history.kindOf('node', spec.enter);
-  const sections = events.filter((row) => history.kind[row] === enter).map((row) => readSection(history, spec, row));
+export function renderCriticalSectionsPicture(history: History, violation: Violation): string | undefined {
+  const sections = listSections(history, violation);
   if (sections.length !== 2) return undefined;
   const [first, second] = sections as [Section, Section];
   const intervals = sections.flatMap(intervalsOf);
-  if (rule === 'physical-overlap') {
-    const end = Math.min(first.end ?? Infinity, second.end ?? Infinity);
+  const overlap = findSectionOverlap(history, violation);
+  if (overlap !== undefined) {
     const caption = `${second.node} entered while ${first.node} was inside. In the shaded span, both were inside.`;
-    return renderFigure(
-      'sections',
-      'Overlapping critical sections',
-      renderIntervals(intervals, [second.entered, end]),
-      caption,
-    );
+    return renderFigure('sections', 'Overlapping critical sections', renderIntervals(intervals, overlap), caption);
   }
-  const caption = EXPLANATIONS[rule]?.(first, second);
+  const caption = EXPLANATIONS[violation.rule]?.(first, second);
   return caption && renderFigure('sections', 'Critical sections', renderIntervals(intervals), caption);
+}
+
+/** Returns the events between which two nodes were both inside, if a violation is about that. The end may be Infinity. */
+export function findSectionOverlap(history: History, violation: Violation): [start: number, end: number] | undefined {
+  const [first, second] = violation.rule === 'physical-overlap' ? listSections(history, violation) : [];
+  return first && second && [second.entered, Math.min(first.end ?? Infinity, second.end ?? Infinity)];
+}
+
+function listSections(history: History, { events }: Violation): Section[] {
+  const spec = history.header.spec.mutualExclusion;
+  if (spec === undefined) return [];
+  const enter = history.kindOf('node', spec.enter);
+  return events.filter((row) => history.kind[row] === enter).map((row) => readSection(history, spec, row));
 }
 
 const EXPLANATIONS: Record<string, (first: Section, second: Section) => string> = {

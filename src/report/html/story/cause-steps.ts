@@ -6,7 +6,7 @@ import { formatTimestamp } from '../../format.js';
 const MAX_LOST_MESSAGES = 3;
 
 /** Lists the faults, the first lost or late messages, the last inputs and the log lines of an explanation. */
-export function renderCauseSteps(steps: readonly ExplanationStep[], hasTimeline: boolean): string {
+export function renderCauseSteps(steps: readonly ExplanationStep[], linkTo: (row: number) => string): string {
   const lost = steps
     .filter(({ outcome, kind }) => outcome !== undefined && kind !== 'exchange')
     .slice(0, MAX_LOST_MESSAGES);
@@ -15,7 +15,7 @@ export function renderCauseSteps(steps: readonly ExplanationStep[], hasTimeline:
     .filter(({ kind, relevance }) => kind !== 'log' || relevance > RELEVANCE.none)
     .map((step) => {
       const [row] = step.events;
-      const link = row === undefined ? '' : hasTimeline ? `<a href="#e${row}">#${row}</a>` : `#${row}`;
+      const link = row === undefined ? '' : linkTo(row);
       const when = step.time === undefined ? '' : formatTimestamp(step.time).replace(' ', '&nbsp;');
       return `<li><b>${escapeXml(step.subject)}</b> ${escapeXml(formatStepText(step))} <small>${link} ${when}</small></li>`;
     });

@@ -6,6 +6,7 @@ export const STORY_CSS = `
 .steps li { position: relative; margin-bottom: .35rem; padding-left: 1.7rem; overflow-wrap: anywhere; counter-increment: step; }
 .steps li::before, .step { position: absolute; top: 1px; min-width: 18px; padding: 0 4px; box-sizing: border-box; border-radius: 9px; background: var(--bad); color: var(--page); font: 700 12px/18px system-ui, sans-serif; text-align: center; white-space: nowrap; }
 .steps li::before { content: counter(step); left: 0; } .step { z-index: 2; transform: translateX(-50%); }
+.story .node-states { margin: 0; padding: 0; border: 0; } .node-states details { padding: .2rem 0; font-size: 13px; } .node-states pre { margin: 0; }
 .related, .repeats { font-size: 13px; line-height: 1.35; } .related > details, .repeats { padding: 0 0 .4rem; border: 0; } .related .steps { font-size: 13px; } .repeats > summary { color: var(--faint); } .repeats ul { margin: .2rem 0; padding-left: 1.1rem; overflow-wrap: anywhere; }
 .diagram { overflow-x: auto; font-size: 13px; line-height: 16px; } .diagram > * { min-width: calc(var(--lanes) * var(--heading) + 14rem); } .diagram details { border: 0; padding: 0; }
 .diagram summary, .diagram .heads { display: grid; grid-template-columns: 2rem clamp(var(--lanes) * var(--heading), 38%, var(--lanes) * 48px) minmax(0, 1fr) auto; column-gap: .3rem; }

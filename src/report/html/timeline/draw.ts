@@ -7,6 +7,8 @@ import type { TimelineColors, TimelineState } from './state.js';
 
 /** If more events than this are visible, their density is drawn instead. */
 export const MAX_DRAWN_EVENTS = 4000;
+/** How far to the right of an event an arrow ends that arrives just after it, in pixels. */
+const AFTER_EVENT_OFFSET = 10;
 
 /** Draws the lanes in view, below the place of the ruler. Time runs from left to right. */
 export function drawTimeline(canvas: HTMLCanvasElement, state: TimelineState, colors: TimelineColors): void {
@@ -87,8 +89,9 @@ function drawEvents(
           ? colors.concurrent
           : colors.faint;
   };
-  // Also draws the arrows that end slightly beyond the right edge.
-  for (let position = first; position < Math.min(last + MAX_DRAWN_EVENTS / 4, history.length); position++) {
+  // The delivery of a visible arrow may lie beyond either edge.
+  const margin = MAX_DRAWN_EVENTS / 4;
+  for (let position = Math.max(first - margin, 0); position < Math.min(last + margin, history.length); position++) {
     const { v, k } = history.kinds[history.kind[position]!]!;
     const sent = history.ref[position]!;
     if (v !== 'relay' || k === 'send' || sent < 0 || history.process[position]! < 0 || history.process[sent]! < 0)
@@ -96,8 +99,12 @@ function drawEvents(
     const isWitness = witness.has(position) || witness.has(sent);
     context.strokeStyle = isWitness ? colors.witness : color(position);
     context.lineWidth = isWitness ? 2 : 1;
-    context.setLineDash(k === 'deliver' ? [] : [4, 4]);
-    drawArrow(context, x(sent), y(sent), x(position), y(position));
+    const receipt = history.receiptOf(position);
+    // An arrow ends where the program receives the message, which may be just after an event.
+    const end = receipt === Infinity ? position : lowerBoundOnAxis(history.row, Math.floor(receipt) + 1) - 1;
+    if (end < first) continue;
+    context.setLineDash(k !== 'deliver' ? [4, 4] : receipt === Infinity ? [1, 3] : []);
+    drawArrow(context, x(sent), y(sent), x(end) + (receipt % 1 > 0 ? AFTER_EVENT_OFFSET : 0), y(position));
   }
   context.setLineDash([]);
   for (let position = last - 1; position >= first; position--) {

@@ -34,7 +34,7 @@ export interface TimelineLanes {
   participantOfProcess: Int32Array;
 }
 
-/** Assigns a lane to each participant, with clients above nodes, and finds the intervals in each lane. */
+/** Assigns a lane to each participant, with nodes above clients, and finds the intervals in each lane. */
 export function buildLanes(history: UnpackedHistory): TimelineLanes {
   const { processes, process, length, kinds, kind, ref, nodes } = history;
   const participants = findParticipants(history);
@@ -43,9 +43,9 @@ export function buildLanes(history: UnpackedHistory): TimelineLanes {
   // A member such as a database has no events, but it has faults and traffic.
   const others = nodes.filter((name) => !processes.some(({ participant }) => participant === name));
   const groups = [
-    ...(clients.length > MAX_UNSHARED_CLIENTS ? shareLanes(clients) : clients.map((client) => [client])),
     ...participants.filter(({ name }) => isNode.has(name)).map((node) => [node]),
     ...others.map((name) => [{ name }]),
+    ...(clients.length > MAX_UNSHARED_CLIENTS ? shareLanes(clients) : clients.map((client) => [client])),
   ];
   const laneOfName = new Map(groups.flatMap((group, lane) => group.map(({ name }) => [name, lane] as const)));
   const indexOfName = new Map(participants.map(({ name }, index) => [name, index]));

@@ -1,25 +1,25 @@
 import { eventActor } from '../../describe-event.js';
 import { escapeTerminal } from '../../escape.js';
 import { labelEvent } from '../../explanation/event-label.js';
-import { findFaultBegin } from '../../explanation/fault-label.js';
 import { computeCausalCone } from '../causal-cone.js';
 import { type AxisRange, buildAxis, clampRange, lowerBoundOnAxis, panRange, zoomRange } from './axis.js';
-import { describeListedEvent, renderEventDetails, renderEventItem } from './details.js';
-import { byId } from './dom.js';
+import { loadWithCause, renderEventDetails, renderEventItem } from './details.js';
+import { byId, createElement } from './dom.js';
 import { drawTimeline, MAX_DRAWN_EVENTS } from './draw.js';
 import { headerHeight, LABEL_WIDTH, LANE_HEIGHT, laneAt, laneCenter } from './geometry.js';
 import { buildLanes } from './lanes.js';
 import { createLogPane } from './log-pane.js';
-import { drawRuler, drawWholeRun } from './ruler.js';
+import { onNavigate, type PageAddress, parseAddress, rowOfTarget } from './navigation.js';
+import { drawRuler, drawWholeRun, findFaultAt } from './ruler.js';
 import { connectRunChart } from './run-chart-clicks.js';
+import { createSearch } from './search.js';
 import type { TimelineColors, TimelineState } from './state.js';
 import { unpackHistory } from './unpack.js';
 import { createViews } from './views.js';
 
 /**
- * The browser script of the HTML report's timeline. The selected event is kept in the URL fragment (`#e34`), so it can
- * be linked to. Text from nodes is only ever inserted as DOM text nodes. A feature's script imports this one, and so runs
- * after it.
+ * The browser script of the HTML report's timeline. Text from nodes is only ever inserted as DOM text nodes. A feature's
+ * script imports this one, and so runs after it.
  */
 export const views = createViews();
 const canvas = byId<HTMLCanvasElement>('lanes');
@@ -29,7 +29,6 @@ const list = byId<HTMLOListElement>('events');
 const participantFilter = byId<HTMLSelectElement>('participant');
 const typeFilter = byId<HTMLSelectElement>('type');
 const searchInput = byId<HTMLInputElement>('text');
-const searchStatus = byId('found');
 const evenSpacing = byId<HTMLInputElement>('even');
 
 /** How many events the list shows before and after the selected one. */
@@ -38,6 +37,8 @@ const CONTEXT_EVENTS = matchMedia('(max-width: 40rem)').matches ? 4 : 20;
 const INITIAL_EVENT_WIDTH = 30;
 /** The timeline zooms out by at most this factor to show all events of a violation. */
 const MAX_FOCUS_ZOOM = 4;
+/** The chart gives way to as many lanes as there are nodes, within these limits. */
+const RESERVED_LANES = { min: 3, max: 7 };
 const ARROW_HEAD_WORDS: Record<string, string> = { deliver: 'receives', drop: 'lost', hold: 'held' };
 
 export const history = await unpackHistory(document);
@@ -59,8 +60,9 @@ const state: TimelineState = {
 export const showLog = createLogPane(history);
 const markInRunChart = connectRunChart(history, (row) => {
   views.show('timeline');
-  location.hash = `e${row}`;
+  views.open(`e${row}`);
 });
+const search = createSearch(state, applyFilters, openEvent);
 let isRedrawScheduled = false;
 populateFilters();
 addListeners();
@@ -69,32 +71,65 @@ byId('zoom-focus').hidden = history.focus.length === 0;
 evenSpacing.parentElement!.hidden = !history.hasTimes;
 const laneCount = state.lanes.length + (history.money.at.length > 0 ? 1 : 0);
 byId('lane-extent').style.height = `${headerHeight(history) + (laneCount + 0.25) * LANE_HEIGHT}px`;
-const linked = positionFromHash(location.hash);
-const opening = linked ?? history.openingFault;
+const reservedLanes = Math.min(Math.max(history.nodes.length, RESERVED_LANES.min), RESERVED_LANES.max, laneCount);
+views.reserveLanes(headerHeight(history) + reservedLanes * LANE_HEIGHT);
+const invokeKind = history.kinds.findIndex(({ v, k }) => v === 'client' && k === 'invoke');
+const firstInvoke = Math.max(0, history.kind.indexOf(invokeKind));
+const linkedRow = rowOfTarget(parseAddress().target);
+const linked = history.row.indexOf(linkedRow ?? -1);
+const opening = linked >= 0 ? linked : views.listLaterViolationEvents() ? undefined : history.openingFault;
 if (opening !== undefined) {
   redraw(rangeAround(opening));
+  if (linked >= 0) views.reveal(linkedRow!);
   await selectEvent(opening);
   views.markLine(history.row[opening]!, 'center');
 } else if (history.focus.length > 0) await showViolation();
 else {
-  const invokeKind = history.kinds.findIndex(({ v, k }) => v === 'client' && k === 'invoke');
-  const firstInvoke = Math.max(0, history.kind.indexOf(invokeKind));
   redraw(rangeAround(firstInvoke));
   showLog(firstInvoke);
   await renderEventList(firstInvoke);
 }
+if (linkedRow !== undefined && linked < 0) showMissingEvent(linkedRow);
 // The section was still hidden when the browser looked for the fragment.
-if (linked !== undefined || location.hash === '#timeline') views.show('timeline');
+if (parseAddress().target === 'timeline') views.show('timeline');
 document.body.dataset.ready = 'yes';
 
-/** Selects the last step of the first violation, and shows as many of its other events as fit. */
+/** Selects the last step of the current violation, and shows as many of its other events as fit. */
 async function showViolation(): Promise<void> {
-  const selected = history.focus.at(-1)!;
-  const near = history.focus.filter((position) => Math.abs(position - selected) <= MAX_FOCUS_ZOOM * eventsPerScreen());
+  const cited = views.listLaterViolationEvents()?.map((row) => history.row.indexOf(row));
+  const focus = cited?.filter((position) => position >= 0) ?? history.focus;
+  const selected = focus.at(-1);
+  if (selected === undefined) return;
+  const near = focus.filter((position) => Math.abs(position - selected) <= MAX_FOCUS_ZOOM * eventsPerScreen());
   const first = Math.min(...near);
   const last = Math.max(...near);
   redraw(rangeAround(Math.round((first + last) / 2), Math.max(eventsPerScreen(), (last - first) * 1.25)));
   await selectEvent(selected);
+}
+
+function openEvent(position: number): void {
+  views.open(`e${history.row[position]}`);
+}
+
+function follow({ target }: PageAddress): void {
+  if (document.getElementById(target)?.closest('.violation')) return void showViolation();
+  const row = rowOfTarget(target);
+  if (row === undefined) return;
+  const position = history.row.indexOf(row);
+  if (position < 0) return showMissingEvent(row);
+  // The view comes first, because its size decides how far to scroll.
+  views.reveal(row);
+  void selectEvent(position);
+}
+
+function showMissingEvent(row: number): void {
+  [state.selected, state.cone] = [-1, undefined];
+  views.markLine(-1);
+  list.querySelector('[aria-current]')?.removeAttribute('aria-current');
+  redraw();
+  const note = createElement('h3', `This page has no event #${row}.`);
+  byId('event').replaceChildren(Object.assign(note, { role: 'alert' }));
+  note.scrollIntoView({ block: 'nearest' });
 }
 
 function populateFilters(): void {
@@ -122,14 +157,8 @@ function labelOf(position: number): string {
   if (isArrowHead && k === 'deliver' && !state.witness.has(position) && position !== state.selected) return '';
   const isShared = state.lanes[state.laneOfProcess[history.process[position]!]!]!.isShared;
   const actor = isShared ? `${eventActor(history, position)}:\u00a0` : '';
-  return `${actor}${isArrowHead ? `${ARROW_HEAD_WORDS[k] ?? k} ` : ''}${labelEvent(history, position)}`;
-}
-
-function positionFromHash(hash: string): number | undefined {
-  const row = /^#e(\d+)$/.exec(hash)?.[1];
-  if (row === undefined) return undefined;
-  const position = lowerBoundOnAxis(history.row, Number(row));
-  return position < history.length ? position : undefined;
+  const word = history.receiptOf(position) === history.row[position] ? (ARROW_HEAD_WORDS[k] ?? k) : 'inbox:';
+  return `${actor}${isArrowHead ? `${word} ` : ''}${labelEvent(history, position)}`;
 }
 
 function eventsPerScreen(): number {
@@ -160,19 +189,11 @@ function redraw(span: AxisRange = state.span): void {
   });
 }
 
-/** Labels are made from the bodies of the events and of their causes. */
 async function loadVisibleBodies(): Promise<void> {
   const first = lowerBoundOnAxis(state.axis, state.span.from);
   const last = lowerBoundOnAxis(state.axis, state.span.to);
   if (last - first > MAX_DRAWN_EVENTS) return;
-  for (let position = first; position < last; position++) await loadWithCause(position);
-}
-
-async function loadWithCause(position: number): Promise<void> {
-  await history.load(position);
-  const isFault = history.kinds[history.kind[position]!]!.v === 'fault';
-  const cause = isFault ? findFaultBegin(history, position) : history.ref[position]!;
-  if (cause >= 0) await history.load(cause);
+  for (let position = first; position < last; position++) await loadWithCause(history, position);
 }
 
 /** Reads the canvas colors from the legend, so that they follow the style sheet. */
@@ -198,18 +219,22 @@ async function selectEvent(position: number): Promise<void> {
   if (process[position]! >= 0) scrollToLane(state.laneOfProcess[process[position]!]!);
   showLog(position);
   markInRunChart(position);
+  search.showStatus();
+  const line = views.markLine(history.row[position]!);
   await renderEventList(position);
   if (state.selected !== position) return;
   // A long list may have evicted the block of this event.
-  await loadWithCause(position);
-  byId('event').replaceChildren(...renderEventDetails(history, position, views.markLine(history.row[position]!)));
+  await loadWithCause(history, position);
+  const hadFocus = byId('event').contains(document.activeElement);
+  byId('event').replaceChildren(...renderEventDetails(history, position, line));
+  if (hadFocus) byId('event').querySelector('a')?.focus({ preventScroll: true });
 }
 
+/** Scrolls as little as possible, so that the nodes at the top stay in view. */
 function scrollToLane(lane: number): void {
   const height = laneWindow.clientHeight - headerHeight(history);
-  const offset = laneCenter(lane) - laneWindow.scrollTop;
-  if (offset < LANE_HEIGHT / 2 || offset > height - LANE_HEIGHT / 2)
-    laneWindow.scrollTop = laneCenter(lane) - height / 2;
+  const least = laneCenter(lane) + LANE_HEIGHT / 2 - height;
+  laneWindow.scrollTop = Math.min(Math.max(laneWindow.scrollTop, least), lane * LANE_HEIGHT);
 }
 
 /** Lists the events around a position that pass the filters. */
@@ -218,9 +243,11 @@ async function renderEventList(position: number): Promise<void> {
     ...visibleEventsFrom(position, -1, CONTEXT_EVENTS).reverse(),
     ...visibleEventsFrom(position - 1, 1, CONTEXT_EVENTS + 1),
   ];
-  for (const one of near) await loadWithCause(one);
+  for (const one of near) await loadWithCause(history, one);
   const items = near.map((one) => renderEventItem(state, one));
+  const hadFocus = list.contains(document.activeElement);
   list.replaceChildren(...items);
+  if (hadFocus) items[near.indexOf(position)]?.querySelector('a')?.focus({ preventScroll: true });
   list.scrollTop = (items[near.indexOf(position)]?.offsetTop ?? 0) - list.clientHeight / 2;
 }
 
@@ -232,47 +259,23 @@ function visibleEventsFrom(position: number, step: 1 | -1, maxCount: number): nu
   return positions;
 }
 
-/** Selects the next event whose description or body contains the search text. The search wraps around. */
-async function search(): Promise<void> {
-  const text = searchInput.value.toLowerCase();
-  if (text === '') return;
-  for (let i = 1; i <= history.length; i++) {
-    const position = (state.selected + i + history.length) % history.length;
-    if (i % 20_000 === 0) searchStatus.textContent = `searching: ${Math.floor((100 * i) / history.length)}%`;
-    if (!state.isShown(position)) continue;
-    await history.load(position);
-    const searchText = `${describeListedEvent(history, position)} ${JSON.stringify(history.body(position))}`;
-    if (!searchText.toLowerCase().includes(text)) continue;
-    searchStatus.textContent = `found at #${history.row[position]}`;
-    location.hash = `e${history.row[position]}`;
-    return;
-  }
-  searchStatus.textContent = 'no matching event';
+function applyFilters(): void {
+  const participant = participantFilter.selectedIndex - 1;
+  const isWanted = (i: number) => participant < 0 || state.participantOfProcess[history.process[i]!] === participant;
+  state.isShown = (i) =>
+    search.isMatch(i) && isWanted(i) && (typeFilter.selectedIndex === 0 || categoryOf(i) === typeFilter.value);
+  const lane = participant < 0 ? undefined : state.laneOfProcess[state.participantOfProcess.indexOf(participant)];
+  if (lane !== undefined) scrollToLane(lane);
+  redraw();
+  search.showStatus();
+  void renderEventList(state.selected < 0 ? firstInvoke : state.selected);
 }
 
 function addListeners(): void {
-  addEventListener('hashchange', () => {
-    const position = positionFromHash(location.hash);
-    if (position === undefined) return;
-    void selectEvent(position);
-    views.reveal(history.row[position]!);
-  });
+  onNavigate(follow);
   new ResizeObserver(() => redraw()).observe(laneWindow);
   matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => redraw());
-  byId('search').addEventListener('submit', (event) => {
-    event.preventDefault();
-    void search();
-  });
-  for (const filter of [participantFilter, typeFilter]) {
-    filter.addEventListener('change', () => {
-      const participant = participantFilter.selectedIndex - 1;
-      const isWanted = (i: number) =>
-        participant < 0 || state.participantOfProcess[history.process[i]!] === participant;
-      state.isShown = (i) => isWanted(i) && (typeFilter.selectedIndex === 0 || categoryOf(i) === typeFilter.value);
-      redraw();
-      void renderEventList(Math.max(state.selected, 0));
-    });
-  }
+  for (const filter of [participantFilter, typeFilter]) filter.addEventListener('change', applyFilters);
   evenSpacing.addEventListener('change', () => {
     const middle = lowerBoundOnAxis(state.axis, (state.span.from + state.span.to) / 2);
     state.isEvenlySpaced = evenSpacing.checked;
@@ -283,27 +286,32 @@ function addListeners(): void {
   byId('zoom-out').addEventListener('click', () => zoom(0.5));
   byId('zoom-all').addEventListener('click', () => redraw({ from: 0, to: Number.MAX_VALUE }));
   byId('zoom-focus').addEventListener('click', () => {
-    // Otherwise a link to the event in the fragment would no longer change it, and so do nothing.
-    location.hash = 'timeline';
+    // The address must not go on naming the event that was selected before.
+    views.open('timeline');
     void showViolation();
   });
   laneWindow.addEventListener('scroll', () => redraw());
   wholeRun.addEventListener('click', ({ offsetX }) => {
     const value = ((offsetX - LABEL_WIDTH) / (wholeRun.clientWidth - LABEL_WIDTH)) * (state.axis.at(-1) ?? 0);
     const position = Math.min(lowerBoundOnAxis(state.axis, value), history.length - 1);
-    if (position >= 0) location.hash = `e${history.row[position]}`;
+    if (position >= 0) openEvent(position);
   });
   addEventListener('keydown', handleKey);
   addPointerListeners();
 }
 
-function zoom(factor: number, at = (state.span.from + state.span.to) / 2): void {
-  redraw(zoomRange(state.span, factor, at, state.axis));
+/** Zooms around the coordinate `at`. Without one, the selected event moves to the middle. */
+function zoom(factor: number, at?: number): void {
+  const { span, axis, selected } = state;
+  const middle = (span.from + span.to) / 2;
+  const center = at ?? axis[selected] ?? middle;
+  const shift = at === undefined ? center - middle : 0;
+  redraw(zoomRange({ from: span.from + shift, to: span.to + shift }, factor, center, axis));
 }
 
 function stepThroughEvents(step: 1 | -1): void {
   const [position] = visibleEventsFrom(state.selected, step, 1);
-  if (position !== undefined) location.hash = `e${history.row[position]}`;
+  if (position !== undefined) openEvent(position);
 }
 
 function handleKey(event: KeyboardEvent): void {
@@ -320,6 +328,7 @@ function handleKey(event: KeyboardEvent): void {
     '/': () => {
       views.show('timeline');
       searchInput.focus();
+      searchInput.select();
     },
   };
   if (actions[event.key] === undefined) return;
@@ -327,7 +336,7 @@ function handleKey(event: KeyboardEvent): void {
   actions[event.key]!();
 }
 
-/** Dragging pans, a click selects the nearest event in a lane, and the wheel zooms while Ctrl or Cmd is held. */
+/** Dragging pans, a click selects a fault or the nearest event in a lane, and the wheel zooms while Ctrl or Cmd is held. */
 function addPointerListeners(): void {
   const perPixel = () => (state.span.to - state.span.from) / (canvas.clientWidth - LABEL_WIDTH);
   const valueAt = (offset: number) => state.span.from + (offset - LABEL_WIDTH) * perPixel();
@@ -344,6 +353,8 @@ function addPointerListeners(): void {
   canvas.addEventListener('pointerup', (event) => {
     const y = event.offsetY - headerHeight(history);
     if (drag?.isClick && y >= 0) selectNearest(valueAt(event.offsetX), laneAt(y + state.view.top));
+    const fault = drag?.isClick && y < 0 ? findFaultAt(canvas, state, event.offsetX, event.offsetY) : undefined;
+    if (fault !== undefined) openEvent(fault.from);
     drag = undefined;
   });
   canvas.addEventListener('pointercancel', () => (drag = undefined));
@@ -366,5 +377,5 @@ function selectNearest(value: number, lane: number): void {
   const candidates = [positions[next - 1], positions[next]].filter((position) => position !== undefined);
   const distance = (position: number) => Math.abs(state.axis[position]! - value);
   const position = candidates.reduce((best, one) => (distance(one) < distance(best) ? one : best));
-  location.hash = `e${history.row[position]}`;
+  openEvent(position);
 }

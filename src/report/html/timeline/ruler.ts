@@ -1,5 +1,6 @@
+import type { FaultBand } from '../packed-format.js';
 import { lowerBoundOnAxis } from './axis.js';
-import { FAULT_ROW_HEIGHT, faultRowCount, LABEL_WIDTH, prepareCanvas, RULER_HEIGHT } from './geometry.js';
+import { FAULT_ROW_HEIGHT, faultRowCount, headerHeight, LABEL_WIDTH, prepareCanvas, RULER_HEIGHT } from './geometry.js';
 import type { TimelineColors, TimelineState } from './state.js';
 import { computeTicks } from './ticks.js';
 
@@ -14,14 +15,13 @@ export function drawRuler(
   colors: TimelineColors,
   width: number,
 ): void {
-  const { axis, span, history } = state;
-  const x = (value: number) => LABEL_WIDTH + ((value - span.from) * (width - LABEL_WIDTH)) / (span.to - span.from);
-  const rowEnds = new Array<number>(faultRowCount(history)).fill(0);
+  const { history } = state;
+  const x = (value: number) => toPixel(state, width, value);
   context.fillStyle = colors.page;
-  context.fillRect(0, 0, width, RULER_HEIGHT + rowEnds.length * FAULT_ROW_HEIGHT);
+  context.fillRect(0, 0, width, headerHeight(history));
   context.fillStyle = colors.faint;
   context.fillText(history.hasTimes ? 'time' : 'event', 0, RULER_HEIGHT / 2);
-  if (rowEnds.length > 0) context.fillText('faults', 0, RULER_HEIGHT + FAULT_ROW_HEIGHT / 2);
+  if (history.faults.length > 0) context.fillText('faults', 0, RULER_HEIGHT + FAULT_ROW_HEIGHT / 2);
   context.fillRect(LABEL_WIDTH, RULER_HEIGHT - 2, width, 0.5);
   for (const { value, label } of computeTicks(state, Math.max(1, (width - LABEL_WIDTH) / TICK_DISTANCE))) {
     context.fillRect(x(value), 3, 1, RULER_HEIGHT - 5);
@@ -29,25 +29,67 @@ export function drawRuler(
       context.fillText(label, x(value) + 4, RULER_HEIGHT / 2);
   }
   context.fillStyle = colors.fault;
-  for (const { label, from, to } of history.faults) {
-    if (axis[to]! < span.from || axis[from]! > span.to) continue;
-    const left = Math.max(x(axis[from]!), LABEL_WIDTH);
-    const right = Math.min(x(axis[to]!), width);
-    const labelWidth = context.measureText(label).width;
-    // Near the right edge, the name stands before the band if there is room.
-    const labelLeft =
-      left + 5 + labelWidth > width && left - 3 - labelWidth >= LABEL_WIDTH ? left - 3 - labelWidth : left + 5;
-    const row = rowEnds.findIndex((end) => end <= Math.min(left, labelLeft));
-    // If every row is taken, the band is drawn in the last one without its name, which appears on zooming in.
-    const top = RULER_HEIGHT + (row < 0 ? rowEnds.length - 1 : row) * FAULT_ROW_HEIGHT;
+  for (const { fault, left, right, top, labelLeft } of placeFaults(context, state, width)) {
     context.fillRect(left, top + 1, 2, FAULT_ROW_HEIGHT - 2);
     context.globalAlpha = 0.2;
     context.fillRect(left, top + 1, right - left, FAULT_ROW_HEIGHT - 2);
     context.globalAlpha = 1;
-    if (row < 0) continue;
-    context.fillText(label, labelLeft, top + FAULT_ROW_HEIGHT / 2);
-    rowEnds[row] = Math.max(right, labelLeft + labelWidth + 5);
+    if (labelLeft !== undefined) context.fillText(fault.label, labelLeft, top + FAULT_ROW_HEIGHT / 2);
   }
+}
+
+/** Returns the fault whose band or name is drawn at a point of the ruler. */
+export function findFaultAt(
+  canvas: HTMLCanvasElement,
+  state: TimelineState,
+  x: number,
+  y: number,
+): FaultBand | undefined {
+  const hits = placeFaults(canvas.getContext('2d')!, state, canvas.clientWidth).filter(
+    ({ from, to, top }) => from <= x && x <= to && top <= y && y < top + FAULT_ROW_HEIGHT,
+  );
+  return (hits.find(({ labelLeft }) => labelLeft !== undefined) ?? hits[0])?.fault;
+}
+
+function toPixel({ span }: TimelineState, width: number, value: number): number {
+  return LABEL_WIDTH + ((value - span.from) * (width - LABEL_WIDTH)) / (span.to - span.from);
+}
+
+/** A fault in the ruler, in pixels. */
+interface PlacedFault {
+  fault: FaultBand;
+  top: number;
+  /** The extent of the band, and the room that it takes together with its name. */
+  left: number;
+  right: number;
+  from: number;
+  to: number;
+  /** Undefined if the name has no room. */
+  labelLeft: number | undefined;
+}
+
+/** Puts each visible fault in the first row that has room for it. Crashes choose first. */
+function placeFaults(context: CanvasRenderingContext2D, state: TimelineState, width: number): PlacedFault[] {
+  const { axis, span, history } = state;
+  const rows = Array.from({ length: faultRowCount(history) }, (): { from: number; to: number }[] => []);
+  return history.faults
+    .filter(({ from, to }) => axis[to]! >= span.from && axis[from]! <= span.to)
+    .sort((a, b) => Number(b.isCrash) - Number(a.isCrash))
+    .map((fault) => {
+      const left = Math.max(toPixel(state, width, axis[fault.from]!), LABEL_WIDTH);
+      const right = Math.min(toPixel(state, width, axis[fault.to]!), width);
+      const labelWidth = context.measureText(fault.label).width;
+      // Near the right edge, the name stands before the band if there is room.
+      const isBefore = left + 5 + labelWidth > width && left - 3 - labelWidth >= LABEL_WIDTH;
+      const labelLeft = isBefore ? left - 3 - labelWidth : left + 5;
+      const room = { from: Math.min(left, labelLeft), to: Math.max(right, labelLeft + labelWidth + 5) };
+      const row = rows.findIndex((taken) => taken.every(({ from, to }) => to <= room.from || from >= room.to));
+      rows[row]?.push(room);
+      // If every row is taken, the band is drawn in the last one without its name, which appears on zooming in.
+      const top = RULER_HEIGHT + (row < 0 ? rows.length - 1 : row) * FAULT_ROW_HEIGHT;
+      if (row < 0) return { fault, top, left, right, from: left, to: right + 2, labelLeft: undefined };
+      return { fault, top, left, right, ...room, labelLeft };
+    });
 }
 
 /** Draws the whole run as a strip: its density of events, its faults, the witnesses and the visible range. */

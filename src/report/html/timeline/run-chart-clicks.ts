@@ -1,15 +1,24 @@
 import { type AxisBreak, placeOnAxis } from '../broken-axis.js';
 import type { UnpackedHistory } from './unpack.js';
 
+/** A click on a band is meant for a point only within this many pixels of it. */
+const POINT_RADIUS = 4;
+
 /**
- * Makes a click on the chart of the run open the event of the nearest point. Returns a function that marks the selected
+ * Makes a click on the chart of the run open the event of a band or of the nearest point. Returns a function that marks the selected
  * event in the chart.
  */
 export function connectRunChart(history: UnpackedHistory, open: (row: number) => void): (position: number) => void {
   const chart = document.getElementById('run-chart');
   if (chart === null) return () => {};
   const plot = chart.querySelector<SVGSVGElement>('.plot > svg')!;
-  plot.addEventListener('click', ({ clientX, clientY }) => {
+  chart.addEventListener('click', ({ clientX, clientY, target: clicked }) => {
+    if ((clicked as Element).closest('a') !== null) return;
+    const band = document
+      .elementsFromPoint(clientX, clientY)
+      .map((one) => one.closest<SVGElement>('[data-event]'))
+      .find(Boolean);
+    if (!plot.contains(clicked as Element)) return band ? open(Number(band.dataset.event)) : undefined;
     const { left, top, width } = plot.getBoundingClientRect();
     let nearest = Number.NaN;
     let least = Infinity;
@@ -19,7 +28,8 @@ export function connectRunChart(history: UnpackedHistory, open: (row: number) =>
       // Of two points in one place, the later one is on top.
       if (distance <= least) [nearest, least] = [row!, distance];
     }
-    if (!Number.isNaN(nearest)) open(nearest);
+    if (band && least > POINT_RADIUS) open(Number(band.dataset.event));
+    else if (!Number.isNaN(nearest)) open(nearest);
   });
   const { origin, length } = chart.dataset;
   const breaks: AxisBreak[] = JSON.parse(chart.dataset.breaks!);

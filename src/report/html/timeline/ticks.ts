@@ -27,7 +27,9 @@ export function computeTicks(
   if (!hasTimes) return values.map((value) => ({ value, label: `#${row[value]}` }));
   const times = values.map((value) => (isEvenlySpaced ? time[lowerBoundOnAxis(axis, value)]! : value + origin));
   const resolution = isEvenlySpaced ? smallestGap(times) : step;
-  return values.map((value, i) => ({ value, label: formatTick(times[i]!, resolution) }));
+  const ticks = values.map((value, i) => ({ value, label: formatTick(times[i]!, resolution) }));
+  // Many events may happen at one time, which is marked at the first of its ticks.
+  return ticks.filter(({ label }, i) => label !== ticks[i - 1]?.label);
 }
 
 /** Returns the resolution at which different times get different labels. */

@@ -14,9 +14,12 @@ import {
 export interface UnpackedHistory extends DescribableHistory, PackedMetadata {
   readonly row: Int32Array;
   readonly kind: Int32Array;
+  readonly ref: Int32Array;
   readonly time: Float64Array;
   /** For a delivery, the position of the event that consumes it. Otherwise -1. */
   readonly consumedAt: Int32Array;
+  /** Returns the place in the full history that `findReceipt` gives for a delivery. For any other event, its own. */
+  receiptOf(position: number): number;
   /** A number shared by the events of one transaction, or -1. */
   readonly tx: Int32Array;
   /** The sum of all balances is `total[i]` from position `at[i]` on. */
@@ -31,7 +34,7 @@ export async function unpackHistory(root: Document): Promise<UnpackedHistory> {
     ['contents', 'time', 'money-at', 'money', ...PACKED_COLUMNS].map((name) => decompress(blocks(name)[0]!)),
   );
   const column = Object.fromEntries(PACKED_COLUMNS.map((name, i) => [name, new Int32Array(columns[i]!)]));
-  const { row, ref, consumedAt, ...others } = column as Record<(typeof PACKED_COLUMNS)[number], Int32Array>;
+  const { row, ref, consumedAt, receipt, ...others } = column as Record<(typeof PACKED_COLUMNS)[number], Int32Array>;
   const bodyBlocks = blocks('bodies');
   const loadedBlocks = new Map<number, string[]>();
   const bodyAndReason = (position: number) =>
@@ -45,6 +48,7 @@ export async function unpackHistory(root: Document): Promise<UnpackedHistory> {
     time: prefixSums(new Float64Array(time!)),
     ref: ref.map((distance, position) => (distance === 0 ? -1 : position - distance)),
     consumedAt: consumedAt.map((distance, position) => (distance === 0 ? -1 : position + distance)),
+    receiptOf: (position) => (receipt[position]! < 0 ? Infinity : row[position]! + receipt[position]! / 2),
     body: (position) => JSON.parse(bodyAndReason(position)[0] || '{}') as Record<string, unknown>,
     why: (position) => JSON.parse(bodyAndReason(position)[1] ?? '""') as string,
     async load(position) {

@@ -4,6 +4,7 @@ import { formatTimestamp } from '../../../../report/format.js';
 import { isLongHeading, layOutHeadings } from '../../../../report/html/lane-headings.js';
 import type { PackedExchange, PackedTraffic } from '../../../../report/html/packed-format.js';
 import { byId, createElement } from '../../../../report/html/timeline/dom.js';
+import { onNavigate, parseAddress } from '../../../../report/html/timeline/navigation.js';
 import type { UnpackedHistory } from '../../../../report/html/timeline/unpack.js';
 import { formatThousands, pluralize } from '../../../../support/pluralize.js';
 
@@ -94,16 +95,16 @@ export function createTrafficList(
     const link = createElement('a', createElement('small', formatTimestamp(time)), route, createElement('code', label));
     return createElement(
       'li',
-      Object.assign(link, { href, className, ariaCurrent: href === location.hash ? 'true' : null }),
+      Object.assign(link, { href, className, ariaCurrent: href === currentLink() ? 'true' : null }),
     );
   }
 
   function followFragment(): void {
-    const target = exchanges.find(({ index }) => location.hash === `#x${index}`);
+    const target = exchanges.find(({ index }) => currentLink() === `#x${index}`);
     if (target === undefined) return;
     anchor = selected = target;
     const links = [...list.querySelectorAll('a')];
-    for (const link of links) link.ariaCurrent = link.hash === location.hash ? 'true' : null;
+    for (const link of links) link.ariaCurrent = link.hash === currentLink() ? 'true' : null;
     if (!links.includes(document.activeElement as HTMLAnchorElement)) filter();
     const route = escapeTerminal(`${nameMachine(target.from)} → ${nameMachine(target.to)}`);
     const details = listExchangeDetails(target).flatMap(([heading, body]) => [
@@ -131,9 +132,13 @@ export function createTrafficList(
   byId('traffic-later').addEventListener('click', () =>
     showPage(first + PAGE_LENGTH - 1, matches[first + PAGE_LENGTH - 1]),
   );
-  addEventListener('hashchange', followFragment);
+  onNavigate(followFragment);
   filter();
   followFragment();
+}
+
+function currentLink(): string {
+  return `#${parseAddress().target}`;
 }
 
 function placeInLane(mark: HTMLElement, lane: number): HTMLElement {
