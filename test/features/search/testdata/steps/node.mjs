@@ -3,7 +3,6 @@ import { createInterface } from 'node:readline';
 
 let self,
   peers,
-  config,
   seen = 0;
 const out = (line) => console.log(JSON.stringify({ ...line, seen }));
 const send = (dest, body) => out({ src: self, dest, body });
@@ -11,7 +10,6 @@ const reply = ({ src, body }, more) => send(src, { type: `${body.type}_ok`, in_r
 const init = (m) => {
   self = m.body.node_id;
   peers = m.body.node_ids.filter((n) => n !== self);
-  config = m.body.config;
   reply(m);
 };
 const data = {};
