@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { type FSWatcher, watch } from 'chokidar';
 import { addWatchedPaths, createWatchedPaths, isWatchedPath, type WatchInputs } from './watched-files.js';
 
@@ -7,6 +7,10 @@ export interface FileChange {
   path: string;
   /** False if the file has the contents of its last change, as when a node's command builds it again. */
   isNew: boolean;
+  /** Whether the command line leads to the file. Any other only looks like source code. */
+  isNamed: boolean;
+  /** As `Date.now()`. A change is reported later, perhaps after the round in which it happened. */
+  changedAt: number;
 }
 
 export interface FileWatcher {
@@ -27,15 +31,17 @@ export function createFileWatcher(
 ): FileWatcher {
   const paths = createWatchedPaths();
   const digests = new Map<string, string>();
-  const pending = new Set<string>();
+  /** When each of the files that are not yet reported had its last event. */
+  const pending = new Map<string, number>();
   let timer: NodeJS.Timeout | undefined;
   let current: { watcher: FSWatcher; size: number } | undefined;
 
   function flush(): void {
-    const changes = [...pending].map((path) => {
+    const changes = [...pending].map(([path, noticedAt]) => {
       const before = digests.get(path);
-      digests.set(path, digestFile(path));
-      return { path, isNew: before !== digests.get(path) };
+      const { digest, changedAt = noticedAt } = examineFile(path);
+      digests.set(path, digest);
+      return { path, isNew: before !== digest, isNamed: paths.files.has(path), changedAt };
     });
     pending.clear();
     onChanges(changes);
@@ -43,7 +49,7 @@ export function createFileWatcher(
 
   function onEvent(event: string, path: string): void {
     if (event.endsWith('Dir') || !isWatchedPath(paths, outputs, path, false)) return;
-    pending.add(path);
+    pending.set(path, Date.now());
     clearTimeout(timer);
     timer = setTimeout(flush, QUIET_MS);
   }
@@ -74,10 +80,10 @@ export function createFileWatcher(
   };
 }
 
-function digestFile(path: string): string {
+function examineFile(path: string): { digest: string; changedAt?: number } {
   try {
-    return createHash('sha256').update(readFileSync(path)).digest('hex');
+    return { digest: createHash('sha256').update(readFileSync(path)).digest('hex'), changedAt: statSync(path).ctimeMs };
   } catch {
-    return '';
+    return { digest: '' };
   }
 }

@@ -14,6 +14,7 @@ import { escapeTerminal } from '../../report/escape.js';
 import { compiledEntry } from '../../support/package-root.js';
 import { guardGroup, releaseGroup, signalGroup } from '../../support/process-groups.js';
 import { type CliConsole, createNotifier } from '../console.js';
+import { createChangeFilter, type WatchedRound } from './change-filter.js';
 import { createFileWatcher, type FileChange } from './file-watcher.js';
 import type { WatchInputs } from './watched-files.js';
 
@@ -29,6 +30,7 @@ interface Round {
 
 /** How long a round may take to stop. A simulation has nothing to shut down, but real servers do. */
 const STOP_MS = { simulated: 1000, real: 10_000 };
+const SUSPECT_NOTE = 'during yet another run, so a program may be writing it. If that was your edit, save it again.';
 const KEYS_HINT = ' Press Enter to rerun, f for only the failures, a for all, or q to quit.';
 
 /** Returns the exit code of the last round if the user quits with a key, and otherwise that of an interrupt. */
@@ -39,6 +41,9 @@ export async function watchCommand(command: Command, args: readonly string[], co
   const notify = createNotifier(console);
   let scope: RoundScope = flags.lastFailed ? 'failed' : 'all';
   let round: Round | undefined;
+  const latest: WatchedRound = { number: 0, endedAt: 0 };
+  const filterChanges = createChangeFilter();
+  let warnedRound = 0;
   /** The reason for the next round, if one is due. */
   let due: string | undefined = '';
   let lastCode: number = EXIT.interrupted;
@@ -57,10 +62,11 @@ export async function watchCommand(command: Command, args: readonly string[], co
   }
 
   function onChanges(changes: FileChange[]): void {
-    // A round may write the same file every time, and must not restart itself.
-    const [first, ...others] = changes.filter(({ isNew }) => isNew || round === undefined);
-    const more = others.length > 0 ? ` and ${others.length} more` : '';
-    if (first !== undefined) request(`${relative('', first.path)}${more} changed`);
+    const { edits, suspects } = filterChanges(changes, latest);
+    if (edits.length > 0) return request(describeChanges(edits));
+    if (suspects.length === 0 || warnedRound === latest.number) return;
+    warnedRound = latest.number;
+    notify(`Note: ${escapeTerminal(describeChanges(suspects))} ${SUSPECT_NOTE}`);
   }
 
   function onKey(key: string): void {
@@ -90,8 +96,11 @@ export async function watchCommand(command: Command, args: readonly string[], co
       due = undefined;
       lastCode = EXIT.interrupted;
       round = next;
+      latest.number++;
+      latest.endedAt = Infinity;
       round.begin(scope);
       const [code] = await Promise.all([round.ended, watcher.refresh()]);
+      latest.endedAt = Date.now();
       round = undefined;
       next = prepareRound(command, stopMs);
       if (due !== undefined) continue;
@@ -108,6 +117,10 @@ export async function watchCommand(command: Command, args: readonly string[], co
     next.stop();
     await Promise.all([next.ended, watcher.close()]).finally(stopReadingKeys);
   }
+}
+
+function describeChanges([first, ...others]: readonly FileChange[]): string {
+  return `${relative('', first.path)}${others.length > 0 ? ` and ${others.length} more` : ''} changed`;
 }
 
 function listInputs(command: Command, args: readonly string[]): WatchInputs {
