@@ -3,7 +3,6 @@
 import { availableParallelism } from 'node:os';
 import type { AppContext } from '../app/context.js';
 import { type EdgeFile, listEdgeFiles, saveEdgeFile } from '../app/edge-files.js';
-import { parseSettings } from '../app/options/deployment-settings.js';
 import type { RunRequest } from '../app/options/run-request.js';
 import { ensureDirectoryWritable } from '../app/reports/output-paths.js';
 import { MAX_PLANNED_RUNS, type PlannedRun, planRuns } from '../app/run/plan-runs.js';
@@ -18,7 +17,13 @@ import { withAllCores } from '../support/shared-core.js';
 import { type Baseline, readBaseline } from './baseline/baseline-file.js';
 import { planRequirements } from './plan-requirements.js';
 import type { ConformancePlan, SkipReason } from './report/summary.js';
-import { openConformanceScenarios, selectScenarios, testsDetails, whyUnwanted } from './select-scenarios.js';
+import {
+  ensureSettingsApply,
+  openConformanceScenarios,
+  selectScenarios,
+  testsDetails,
+  whyUnwanted,
+} from './select-scenarios.js';
 
 export interface PlannedSuite {
   plan: ConformancePlan;
@@ -79,15 +84,7 @@ function countUsualSeeds(system: System, { sim, seeds }: RunRequest): number {
 export function readSuiteFiles(system: System, request: RunRequest): SuiteFiles {
   checkSimulatorOptions(system, request, hostOf(request));
   const baseline = readBaseline(request, system.inheritsScenariosOf ?? system.name);
-  const bank = system.file === undefined ? system.name : system.inheritsScenariosOf;
-  const { properties: bankSettings = {} } = Object(SYSTEMS[bank ?? '']?.configSchema);
-  // `node` holds the user's own settings, which only the nodes read.
-  const keys = (request.config ?? []).flatMap(parseSettings).map(([key]) => key);
-  if (keys.some((key) => key !== 'node' && Object.hasOwn(bankSettings, key)))
-    throw new UsageError(
-      (nameOf) =>
-        `${nameOf('--config')} cannot apply to the scenarios of ${bank}, whose expectations depend on their own settings. Set "config" in a system file instead.`,
-    );
+  ensureSettingsApply(system, request);
   const edges = listEdgeFiles(system, request);
   return { written: openConformanceScenarios(system, request, edges), edges, baseline };
 }

@@ -2,7 +2,7 @@ import { listUntolerated } from '../../checkers/core/preconditions.js';
 import { BASIC_CHECKS } from '../../checkers/registry.js';
 import type { AppContext } from '../app/context.js';
 import { type EdgeRequest, listEdgeFiles } from '../app/edge-files.js';
-import { openWithSettings } from '../app/options/deployment-settings.js';
+import { openWithSettings, parseSettings } from '../app/options/deployment-settings.js';
 import type { RunRequest } from '../app/options/run-request.js';
 import { chooseHost, type HostFlags } from '../app/run/host-choice.js';
 import {
@@ -58,6 +58,24 @@ export function openConformanceScenarios(
       ),
     );
   return [...inherited.filter((scenario) => !hasUndecidableChecks(scenario, bankChecks)), ...own, ...edges];
+}
+
+/**
+ * A bank's scenario relies on the settings that it sets itself. Any other may change, as it may under `config` in a system file.
+ * Throws UsageError.
+ */
+export function ensureSettingsApply(system: System, { config = [] }: Pick<RunRequest, 'config'>): void {
+  const bank = system.file === undefined ? system.name : system.inheritsScenariosOf;
+  if (bank === undefined || config.length === 0) return;
+  const keys = config.flatMap(parseSettings).map(([key]) => key);
+  for (const { file, source } of conformanceScenarioFiles(bank).flatMap((file) => openCombinations(file))) {
+    const key = keys.find((key) => Object.hasOwn(Object(source).config ?? {}, key));
+    if (key !== undefined)
+      throw new UsageError(
+        (nameOf) =>
+          `${nameOf('--config')} cannot replace ${key}, because the expectations of ${bank}/${scenarioNameOf(file)} depend on its own value. To change the default for the other scenarios, set "config" in a system file.`,
+      );
+  }
 }
 
 /**

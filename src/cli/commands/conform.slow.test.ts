@@ -117,6 +117,7 @@ test.each([
   [['conform', 'shardbank'], 'Did you mean shard-bank?'],
   [['conform', 'shard-bank', '--mix'], '--mix requires --node'],
   [['conform', 'no-such-system.yaml', '--only', 'a', '--only', ' '], '--only " " is empty'],
+  [['conform', 'mutex-ledger', '--config', 'holdMs=1'], '--config cannot replace holdMs'],
   [['conform', 'shard-bank', '--jobs', '0'], '--jobs must be'],
   [['conform', 'shard-bank', '--seeds', '1000000000'], 'Use fewer seeds'],
   [['conform', 'shard-bank', '--baseline', tmpdir()], '--baseline cannot read'],
@@ -139,6 +140,13 @@ test("a file that extends bank gets the bank's scenarios, and each rerun command
     expect(json).toContain('"replica-agreement"');
     expect(json).not.toContain('"checker": "linearizability"');
   }
+});
+
+test("--config changes a setting that none of the bank's scenarios sets", async () => {
+  const flags = ['--sim', '--first', '1', '--seeds', '1', '--jobs', '1', '--out', folder, '--json'];
+  const { code, out } = await runCli(['conform', 'bank', '--config', 'consistency=eventual', ...flags]);
+  expect([code, JSON.parse(out).runs[0].again]).toEqual([0, expect.stringContaining('--config consistency=eventual')]);
+  expect(out).not.toContain('"checker": "linearizability"');
 });
 
 describe('--only', () => {
