@@ -27,6 +27,7 @@ import { violatedRules } from '../../../../../checkers/core/expected-verdict.js'
 import { findingIdOf, listFindingIds } from '../../../../../checkers/core/finding-id.js';
 import { concludeObligations } from '../../../../../checkers/core/obligations/conclude.js';
 import { isBlocking, type Obligation } from '../../../../../checkers/core/obligations/obligation.js';
+import { rulesInReportOrder } from '../../../../../checkers/core/violation-order.js';
 import { createOutputDirectory, writeOutputFile } from '../../../../app/reports/output-paths.js';
 import type { RunSharing } from '../../../../app/run/performer.js';
 import { formatScenarioFor } from '../../../../app/scenario-files.js';
@@ -145,9 +146,10 @@ export async function confirmFinding(
   let isFirstRerun = true;
   const rerun: Rerun = async (scenario) => {
     const test = isFirstRerun ? finding?.details.test : undefined;
+    // The rule is enough here, because the report of the confirming run states the finding.
     const why = newFinding
       ? `${nameTrial(finding!)} is not in the baseline`
-      : splitMessageLines(screened.verdict.because)[0];
+      : (rulesInReportOrder(screened.checks)[0] ?? splitMessageLines(screened.verdict.because)[0]);
     const notice = `Unconfirmed: ${scenario.name}: ${why.replace(/\.$/, '')}. It counts if it repeats on new members.`;
     if (isFirstRerun) options.onNotice?.(notice);
     isFirstRerun = false;
