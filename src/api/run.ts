@@ -47,9 +47,10 @@ export async function run(scenario: string | object, options: RunOptions = {}): 
           await ensureTimersAdvance();
         }
         const again = isRepeatable ? rerunArguments(planned, request) : [];
-        const { report, result, interrupted } = await runAndReport(planned, again, request, context);
+        const { report, result } = await runAndReport(planned, again, request, context);
         latest = createRunResult(report, result.log, planned.scenario);
-        if (interrupted || !report.asExpected) break;
+        // An abort after a pass must not end the loop, or that pass would stand for the combinations that never ran.
+        if (!report.asExpected) break;
       }
       return latest!;
     },

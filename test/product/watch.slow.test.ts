@@ -62,6 +62,8 @@ function followRounds({ child, waitFor }: ReturnType<typeof startCliProcess>) {
 test('run --last-failed repeats the failed scenario with its seed, and says that it is partial', async () => {
   const { write, run } = createProject(bugWith(2));
   expect((await run('run', 'tests', ...SIMULATED, '--seed', '77')).code).toBe(1);
+  const json = await run('run', 'tests', ...SIMULATED, '--last-failed', '--json');
+  expect(JSON.parse(json.out)).toMatchObject({ runs: [{ seed: 77 }], notRun: ['size-1.yaml'] });
   write('../shared/bug.mjs', CORRECT);
   const partial = await run('run', 'tests', ...SIMULATED, '--last-failed');
   expect([partial.code, partial.out]).toEqual([
@@ -112,6 +114,14 @@ test('run --watch follows every kind of edit, runs what failed first, and ignore
 
   watch.child.kill('SIGINT');
   expect((await watch.ended).code).toBe(130);
+});
+
+test('a node that keeps rewriting a source file does not restart the watch forever', async () => {
+  const rewriting = `${CORRECT}(await import('node:fs')).writeFileSync('generated.js', String(process.pid));\n`;
+  const watch = createProject(rewriting).start('run', 'tests/size-1.yaml', '--node', 'node node.mjs', '--watch');
+  await watch.waitFor(/generated\.js changed during yet another run/);
+  watch.child.kill('SIGINT');
+  expect((await watch.ended).err.match(/RERUN/g)).toHaveLength(3);
 });
 
 test('an edit stops the active run, and an interrupt leaves no node behind', async () => {

@@ -53,7 +53,8 @@ export function createRunPrinter(
   return {
     onRun,
     finish({ interrupted }) {
-      const code = reports.finish({ unselected, html: { isOverview: isSeveral } });
+      const json = unselected.length > 0 ? { notRun: unselected.map(({ name }) => name) } : undefined;
+      const code = reports.finish({ unselected, json, html: { isOverview: isSeveral } });
       if (isSeveral) print(`\n${formatSummary(codes, planned.length)}\n`);
       if (unselected.length > 0)
         print(

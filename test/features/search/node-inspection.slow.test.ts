@@ -106,6 +106,14 @@ test('a failure shows the state after its last event, bounded and masked', async
   expect(explored.out).toMatch(/^state {4}n0 after #\d+: \{"count":3,/m);
 });
 
+test('a program may pass its state function to serve', async () => {
+  const text = program('0')
+    .replace('node.state(() => 0);', '')
+    .replace(/\}\);\n$/, "}, { state: () => 'passed' });");
+  const { nodeStates } = await runFailing(`node ${write('option.mts', text)}`);
+  expect(nodeStates.nodes).toEqual([{ node: 'n0', value: 'passed' }]);
+});
+
 test.each([
   [`{ throw new Error('no state'); }`, 'Error: no state'],
   ['process.exit(1)', 'it did not return'],
