@@ -39,7 +39,7 @@ test('a gap quotes its sentence and links to it, in every format', async () => {
     { name: 'foreign-tx', status: 'broken', sentence, link: expect.stringContaining(link) },
   ]);
   expect(read('a.xml')).toContain(`<failure type="requirement" message="${sentence}">`);
-  expect(read('a.html')).toContain(sentence);
+  expect(read('a.html')).toContain(sentence.replace('`tx`', '<code>tx</code>'));
   expect(read('a.html')).toMatch(new RegExp(`<summary>[^<]*${link}[^<]*</summary><blockquote>`));
 });
 
