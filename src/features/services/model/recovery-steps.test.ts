@@ -1,5 +1,12 @@
 import type { TrafficExchange } from '../../../history/exchange.js';
-import { findRecoverySteps, leavesWorkUndone, listHandovers, shapeOf, summarizeRecovery } from './recovery-steps.js';
+import {
+  findRecoverySteps,
+  leavesWorkUndone,
+  listHandovers,
+  mayOwnShortLease,
+  shapeOf,
+  summarizeRecovery,
+} from './recovery-steps.js';
 import { findWireSteps, type WireStep } from './wire-steps.js';
 
 // A lock in Redis. A command is written as `n1 GET lock => nil`, and follows the previous one after 10 ms.
@@ -86,4 +93,16 @@ test('a hold ends before each write of the rival, and after the last', () => {
     'SET count | end',
   ]);
   expect(listMoments('n2 SET other 1 => OK', 'n1 GET lock => 17')).toEqual([]);
+});
+
+test('a member may own a short lease only after a recent write of its own', () => {
+  function mayOwnLease(earlier: string, holdMs: number): boolean {
+    const steps = findSteps([earlier, 'n1 GET journal => 17', 'n1 DEL journal => 1']);
+    const exchanges = steps.map(({ exchange }) => exchange);
+    return mayOwnShortLease(steps[2], exchanges, holdMs * MS);
+  }
+  expect(mayOwnLease('n1 SET lock 1 NX => OK', 100)).toBe(true);
+  expect(mayOwnLease('n1 SET lock 1 NX => OK', 15)).toBe(false);
+  expect(mayOwnLease('n1 SET lock 1 NX => nil', 100)).toBe(false);
+  expect(mayOwnLease('n2 SET lock 1 NX => OK', 100)).toBe(false);
 });

@@ -37,12 +37,25 @@ const usesStore = ({ accesses, exchange: { message, topic } }: WireStep) =>
 /** A broker delivers such a message again, and a queue may do so with the job of a blocking read. */
 const takesJob = ({ exchange, wasWoken }: WireStep) => wasWoken || exchange.deliveries !== undefined;
 
-/** Returns whether the step has changed a store, as far as its reply shows. */
-export function isEffectiveWrite(step: WireStep): boolean {
+/** Returns false if the exchange only reads, or if its reply shows that it has changed nothing. */
+function mayHaveWritten(exchange: TrafficExchange): boolean {
+  const { role, reply, request } = exchange;
   // Redis answers `nil` to a write that it has declined, but also for a script that returns nothing.
-  const isNil = ({ reply, request }: TrafficExchange) => reply === 'nil' && !/^(?:EVAL|FCALL)/i.test(request);
-  const isDeclined = (one: TrafficExchange) => one.role === 'write' && (!hasWritten(one) || isNil(one));
-  return usesStore(step) && step.accesses.some((one) => mayWrite(one) && !isDeclined(one));
+  const isNil = reply === 'nil' && !/^(?:EVAL|FCALL)/i.test(request);
+  return role === 'write' ? hasWritten(exchange) && !isNil : mayWrite(exchange);
+}
+
+/** Returns whether the step has changed a store, as far as its reply shows. */
+export const isEffectiveWrite = (step: WireStep) => usesStore(step) && step.accesses.some(mayHaveWritten);
+
+/**
+ * Returns whether a lease of the step's sender might expire during a hold of `holdNs`, although it would have outlasted the step. Taking
+ * or renewing a lease is a write, and a lease that is older than the hold is also longer. `exchanges` must include periodic work.
+ */
+export function mayOwnShortLease(step: WireStep, exchanges: readonly TrafficExchange[], holdNs: number): boolean {
+  const { from, start } = step.exchange;
+  const isRecent = (one: TrafficExchange) => one.from === from && start - holdNs < one.start && one.start < start;
+  return exchanges.some((one) => isRecent(one) && mayHaveWritten(one) && !step.accesses.includes(one));
 }
 
 const isLastingWrite = (step: WireStep) => step.effect === 'lasting' && isEffectiveWrite(step);

@@ -3,7 +3,7 @@ import { formatScenarioDuration, parseDuration } from '../../../hosts/node-api/d
 import { toDuration } from '../../search/generate/draws.js';
 import { listScriptedOperations } from '../../search/scripts/lone-scripts.js';
 import { chooseMembers } from '../../search/scripts/script-writer.js';
-import { actorOf, isEffectiveWrite, listHandovers, listLaterSteps, shapeOf } from '../model/recovery-steps.js';
+import { actorOf, listHandovers, listLaterSteps, mayOwnShortLease, shapeOf } from '../model/recovery-steps.js';
 import { formatStepLabel, type WireStep } from '../model/wire-steps.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';
 import type { ServiceModel } from '../observe/service-model.js';
@@ -12,7 +12,7 @@ import { listConflictingSteps } from '../plan/background-work.js';
 import { serviceWaitsOf } from '../waits.js';
 import type { HeldRace } from './pair-holds.js';
 import type { FoundStep } from './step-fault-scenarios.js';
-import type { SuiteInputs } from './suite.js';
+import { isToleratedAt, type SuiteInputs } from './suite.js';
 
 /**
  * Writes the races of one write of a recovery. The write is held while a rival runs: a further request, or another member that recovers by
@@ -23,6 +23,10 @@ import type { SuiteInputs } from './suite.js';
  *
  *   n1   GET lock   DEL lock is held ................................   SET lock   GET count   SET count
  *   n2                  GET lock   DEL lock   SET lock   GET count   SET count is held ..................
+ *
+ * A hold must not make a lease expire, because a correct service would then have two owners too. So it lasts only as long as the other side
+ * needs if nothing blocks it, like the hold of an ordinary race. Only the wait for another member's timer is longer. That is a pause, so the
+ * held member must tolerate pauses, and it must not own a lease.
  */
 
 export interface Recovery {
@@ -89,12 +93,7 @@ async function raceWith(
 ): Promise<HeldRace[]> {
   const { title, faults } = recovery.trace.script;
   const when = step.toTrigger();
-  const { backgroundHold, connecting } = serviceWaitsOf();
-  const rest = listLaterSteps(step, recovery.trace.steps).filter(({ lagMs }) => lagMs < step.lagMs + WORK_MS);
-  const restNs = (rest.at(-1)?.time ?? step.time) - step.time;
-  // After its first write, the member may own a lease. A hold that outlasted the lease would no longer be a race.
-  const briefHold = Math.min(backgroundHold, 4 * restNs + 2 * connecting);
-  const limit = step === recovery.steps.find(isEffectiveWrite) ? backgroundHold : briefHold;
+  const { briefHold, limit } = limitHold(context, recovery, step, rivals[0]);
   const held: FaultedScript = {
     title: `${title}, then ${actorOf(step)} is held at ${step.label}`,
     entries: scriptRivals(context, recovery, step, rivals),
@@ -120,6 +119,20 @@ async function raceWith(
       faults: [...faults, release, ...(next ? [next] : [])],
     };
   });
+}
+
+/** Returns the longest holds in ns: `limit` for the step, and `briefHold` for a write of its rival. */
+function limitHold({ inputs, model }: RecoveryContext, { trace }: Recovery, step: WireStep, rival: string | undefined) {
+  const { backgroundHold, connecting } = serviceWaitsOf();
+  const restMs = listLaterSteps(step, trace.steps).map(({ lagMs }) => lagMs - step.lagMs);
+  const rivalMs = model.found.filter(({ operation }) => operation === rival).map(({ lagMs }) => lagMs);
+  const workMs = Math.max(0, ...[...restMs, ...rivalMs].filter((ms) => ms < WORK_MS));
+  const briefHold = Math.min(backgroundHold, 2 * (1e6 * Math.ceil(workMs) + connecting));
+  const mayAwaitTimer =
+    rival === undefined &&
+    isToleratedAt(inputs, 'pause', step.exchange.from) &&
+    !mayOwnShortLease(step, trace.exchanges, backgroundHold);
+  return { briefHold, limit: mayAwaitTimer ? backgroundHold : briefHold };
 }
 
 /** Cuts the script after the last request before the step. The rivals are timed from that request, and have clients of their own. */

@@ -46,10 +46,7 @@ export async function disturbRecoveries(
   if (crashes.length === 0) return { scenarios: [], omissions: [] };
   if (model.idle.isRealTime || trace === undefined) {
     const need = model.idle.isRealTime ? '--sim' : 'the whole suite';
-    return {
-      scenarios: [],
-      omissions: [`Races and faults during the recovery from a crash: that needs ${need}.`],
-    };
+    return { scenarios: [], omissions: [`Races and faults during the recovery from a crash: that needs ${need}.`] };
   }
   const makeDistinct = createTitleNumbering();
   const toScenario = ({ name, title, entries, faults }: HeldRace) =>

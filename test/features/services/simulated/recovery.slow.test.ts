@@ -18,9 +18,19 @@ const folder = mkdtempSync(join(tmpdir(), 'recovery-'));
 afterAll(discardPooledProcesses);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-function conform(bug: string, only: string) {
+function conform(bug: string, only: string, leaseMs = 0) {
   const flags = ['--sim', '--jobs', '1', '--no-shrink', '--fail-fast', '--verbose', '--out', folder];
-  return runCli(['conform', SYSTEM, ...flags, '--config', `bug=${bug}`, '--only', only]);
+  return runCli([
+    'conform',
+    SYSTEM,
+    ...flags,
+    '--config',
+    `bug=${bug}`,
+    '--config',
+    `leaseMs=${leaseMs}`,
+    '--only',
+    only,
+  ]);
 }
 
 testSweeper('finds two sweepers that return the same ticket', async () => {
@@ -39,4 +49,9 @@ testSweeper('finds a sweeper that a second crash tears', async () => {
 testSweeper('passes the correct sweeper under each kind of disturbance', async () => {
   const { code, out } = await conform('none', ', then');
   expect([code, out]).toEqual([0, expect.stringMatching(/then lost reply.*then crash.*until n\d.*until buy/s)]);
+});
+
+testSweeper('holds no sweeper until its short lease has expired', async () => {
+  const { code, out } = await conform('race', ', then', 400);
+  expect([code, out]).toEqual([0, expect.stringMatching(/then crash/)]);
 });

@@ -1,5 +1,6 @@
 // A purchase reserves a ticket and then confirms it. Each instance returns the tickets of expired reservations to the stock.
 // With BUG=race, two instances may return the same ticket. With BUG=torn, a crash during the return loses it.
+// With LEASE_MS, a lock with that lease keeps the instances from sweeping at once, which makes up for the race.
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -31,6 +32,8 @@ async function returnTicket(id) {
 }
 
 async function sweep() {
+  const leaseMs = Number(process.env.LEASE_MS);
+  while (leaseMs > 0 && !(await redis.set('sweeping', 1, 'PX', leaseMs, 'NX'))) await sleep(150);
   for (const [id, expiry] of Object.entries(await redis.hgetall('reserved')))
     if (expiry < Date.now()) await returnTicket(id);
 }
