@@ -12,16 +12,16 @@ import type { RunSink, RunTask } from './run-task.js';
 import type { WorkerNews, WorkerRunResult, WorkerRunTask } from './run-worker.js';
 
 /**
- * Unless a probe has completed one, the runs of the same Node.js programs start in processes. The first clean run (see run-worker.ts) becomes the run that a
- * worker must reproduce before it hosts them. A hosted run counts only if it is clean too, and is otherwise repeated in
- * processes. Failures come in series, so hosting then pauses until the next clean run.
+ * A worker must reproduce a known run before it hosts Node.js programs. That is the run of their probe, or else their first clean run
+ * (see run-worker.ts) in processes. A hosted run counts only if it is clean too, and is otherwise repeated in processes. Failures
+ * come in series, so hosting then pauses until the next clean run.
  */
 interface HostedPrograms {
   known?: KnownRun | undefined;
   isPaused?: boolean;
 }
 
-/** Each worker first performs one run in processes and reproduces one, so hosting fewer runs would not pay. */
+/** Each worker first reproduces the known run, so hosting fewer runs would not pay. */
 const MIN_HOSTED_RUNS_PER_WORKER = 5;
 
 /** Performs the runs in up to `jobs` worker processes. */

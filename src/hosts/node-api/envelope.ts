@@ -2,7 +2,7 @@ import { parseExactJson } from '../../history/json/exact-json.js';
 import { copyLazyJsonFields, type LazyJson, lazyJsonFields, lazyJsonText } from '../../history/json/lazy-json.js';
 import type { Body, EventFields, Message } from './message.js';
 
-/** A message from a built-in program in this process. It can be routed without being serialized. */
+/** A message from a built-in or hosted program in this process. It can be routed without being serialized. */
 export interface Envelope {
   readonly src: string;
   readonly dest: string;
@@ -18,7 +18,10 @@ export function decodeMessage(payload: Uint8Array | Envelope): Message {
 /** Like `decodeMessage`, but integers beyond 2^53 keep their value. See exact-json.ts. */
 export function decodeExactMessage(payload: Uint8Array | Envelope): Message {
   if (payload instanceof Uint8Array) return parseExactJson(decodeUtf8(payload)) as Message;
-  return decodeMessage(payload);
+  // A body with an estimated size has only safe integers.
+  return payload.body.estimatedSize < 0
+    ? (parseExactJson(serializeEnvelope(payload)) as Message)
+    : decodeMessage(payload);
 }
 
 /** Decodes the fields of a local event, including `kind`. */

@@ -145,8 +145,8 @@ export function startHostedLink(command: LinkCommand, context: IncarnationContex
 function toInputFrame({ transport }: LinkCommand, words: InputWords, payload: Uint8Array | Envelope): InputFrame {
   if (!(payload instanceof Uint8Array)) return { words, payload: NO_PAYLOAD, envelope: payload };
   // A program on NATS gets these very bytes, and may change them.
-  const isShared = transport !== 'stdio' && payload.length > 0;
-  return { words, payload: isShared ? Buffer.from(payload) : (payload as Buffer), envelope: undefined };
+  const needsCopy = transport !== 'stdio' && payload.length > 0;
+  return { words, payload: needsCopy ? Buffer.from(payload) : (payload as Buffer), envelope: undefined };
 }
 
 function createDataFolder(): string {
