@@ -107,7 +107,8 @@ export async function runSuite(
   const remote = hooks.distribute?.(selected, plan.seeds);
   const guard = createSimulationGuard(planned, remote?.checkMachine);
   const collector = createRunCollector(suite, toRun, isUnordered, context, hooks);
-  const keepsPassedRuns = plan.host !== 'sim' || request.flags.out !== undefined;
+  // The page of a single run shows the logs in its folder.
+  const keepsPassedRuns = plan.host !== 'sim' || request.flags.out !== undefined || planned.length === 1;
   const seedMerger = createSeedMerger(groupOf, (finished) =>
     collector.add(keepsPassedRuns || groupOf(finished).id === 'derived' ? finished : discardIfPassed(finished)),
   );
@@ -182,7 +183,7 @@ function toConformanceRun(
   return { number, seeds, report: shown, interrupted, ...(hasPeers && { hasPeers }), ...(warning && { warning }) };
 }
 
-/** Deletes the folder of a simulated run that has passed, because its seed repeats it. */
+/** Deletes the folder of a simulated run that has passed, because its seed repeats it. `runScenario` has created it for this run. */
 function discardIfPassed(finished: CountedRun): CountedRun {
   const { history: path, ...report } = finished.report;
   if (path === undefined || report.verdict !== 'pass' || !report.asExpected || finished.warning) return finished;

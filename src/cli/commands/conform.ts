@@ -1,3 +1,4 @@
+import type { Command } from 'commander';
 import type { AppContext } from '../../app/context.js';
 import { EXIT, outcomeOfExitCode } from '../../app/exit-code.js';
 import { type FailureRecord, NO_LAST_FAILURE } from '../../app/last-failed.js';
@@ -79,7 +80,10 @@ export const addConformCommand: AddCommand = (program, console, finish) => {
       'keep each finding of the comparison, and with --sim the shrunk failure, in this directory as tests for "run"',
     ),
     'nats',
-    declareOption('out', 'the directory in which each run gets a subdirectory'),
+    declareOption(
+      'out',
+      'the directory in which each run gets a subdirectory; with this flag, simulated runs that pass are kept too',
+    ),
     'baseline',
     'updateBaseline',
   ])
@@ -87,9 +91,19 @@ export const addConformCommand: AddCommand = (program, console, finish) => {
     .option('--badge <file>', 'write an SVG badge with the number of scenarios that passed');
   addWatchFlags(command);
   const usual: CommandAction<ConformFlags> = ([system], flags, console) => printConformance(system, flags, console);
-  setExtensibleAction(command, console, finish, usual, withWatchMode);
+  setExtensibleAction(command, console, finish, usual, (_, action) =>
+    withWatchMode(command, withoutDefaultOut(command, action)),
+  );
   addReportFlags(addRequirementFlags(command)).addHelpText('after', HELP);
 };
+
+/** A suite keeps the runs that pass only if the user has asked for a folder. The request has the default anyway. */
+function withoutDefaultOut(command: Command, action: CommandAction<never>): CommandAction<never> {
+  return (args, flags: object, console) => {
+    const isDefault = command.getOptionValueSource('out') === 'default';
+    return action(args, (isDefault ? { ...flags, out: undefined } : flags) as never, console);
+  };
+}
 
 const HELP = `
 Examples for a service:
@@ -181,7 +195,7 @@ async function printSuite(
   distribute: Distribute | undefined,
 ): Promise<number> {
   const context = contextOf(console);
-  const reports = openReports(flags, console);
+  const reports = openReports({ ...flags, out: request.out }, console);
   const { print, layout } = reports;
   const { isVerbose } = layout;
   const lines = isVerbose ? createRunLinePrinter(request.sim === true, print) : createBriefLinePrinter(print);
