@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { SYSTEMS } from '../banks/registry.js';
 import type { System } from '../banks/system/system.js';
 import { systemReference } from '../run/open-system.js';
+import type { EdgeOptions } from '../scenario/edges/basis.js';
 import { deriveEdgeScenarios, isEdgeName } from '../scenario/edges/derive-edges.js';
 import { formatScenarioYaml } from '../scenario/yaml/writer.js';
 import { parseSettings } from './options/deployment-settings.js';
@@ -22,9 +23,13 @@ export interface EdgeFile {
   text: string;
 }
 
-export function listEdgeFiles(system: System, { out = 'runs', sim, config = [] }: EdgeRequest = {}): EdgeFile[] {
-  const folder = join(out, 'edges', system.name);
-  const options = { isSimulated: sim, config: Object.fromEntries(config.flatMap(parseSettings)) };
+export function edgeOptionsOf({ sim, config = [] }: EdgeRequest): EdgeOptions {
+  return { isSimulated: sim, config: Object.fromEntries(config.flatMap(parseSettings)) };
+}
+
+export function listEdgeFiles(system: System, request: EdgeRequest = {}): EdgeFile[] {
+  const folder = join(request.out ?? 'runs', 'edges', system.name);
+  const options = edgeOptionsOf(request);
   return deriveEdgeScenarios(system, options).map(({ name, comment, document: { scenario: title, ...keys } }) => ({
     system: system.name,
     name,

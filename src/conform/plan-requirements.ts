@@ -1,7 +1,6 @@
 import { relative, resolve } from 'node:path';
-import { requirementsOf } from '../banks/system/requirements.js';
+import { isOwnRequirement, requirementsOf } from '../banks/system/requirements.js';
 import type { System } from '../banks/system/system.js';
-import type { Requirement } from '../history/requirement.js';
 import { scenarioNameOf } from '../report/report.js';
 import type { PlannedRequirement } from '../report/requirements.js';
 import type { Scenario } from '../scenario/scenario.js';
@@ -27,9 +26,4 @@ export function planRequirements(system: System, scenarios: readonly Scenario[])
       isOwn || system.specifications !== undefined || planned.rules.length + planned.scenarios.length > 0;
     return isListed ? planned : [];
   });
-}
-
-/** Whether a requirement is in the `specification` of the system's file. */
-export function isOwnRequirement({ ownRequirements = [] }: System, name: Requirement['name']): boolean {
-  return ownRequirements.some((one) => one.name === name);
 }

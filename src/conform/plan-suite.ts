@@ -2,7 +2,7 @@
 
 import { availableParallelism } from 'node:os';
 import type { AppContext } from '../app/context.js';
-import { type EdgeFile, listEdgeFiles, saveEdgeFile } from '../app/edge-files.js';
+import { type EdgeFile, edgeOptionsOf, listEdgeFiles, saveEdgeFile } from '../app/edge-files.js';
 import type { RunRequest } from '../app/options/run-request.js';
 import { ensureDirectoryWritable } from '../app/reports/output-paths.js';
 import { MAX_PLANNED_RUNS, type PlannedRun, planRuns } from '../app/run/plan-runs.js';
@@ -12,6 +12,7 @@ import { SYSTEMS } from '../banks/registry.js';
 import type { System } from '../banks/system/system.js';
 import { usesStdio } from '../hosts/node-api/transport.js';
 import { scenarioNameOf } from '../report/report.js';
+import { listEdgeOmissions } from '../scenario/edges/derive-edges.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { withAllCores } from '../support/shared-core.js';
 import { type Baseline, readBaseline } from './baseline/baseline-file.js';
@@ -122,6 +123,8 @@ export function planSuite(
   for (const edge of edges) if (selected.some(({ file }) => file === edge.file)) saveEdgeFile(edge);
   const transport = runs[0].scenario.nodes.some(({ run }) => usesStdio(run)) ? 'stdio' : 'nats';
   plan.requirements = planRequirements(system, written).filter((one) => (one.transport ?? transport) === transport);
+  const edgeOmissions = listEdgeOmissions(system, edgeOptionsOf(request));
+  if (edgeOmissions.length > 0) plan.edgeOmissions = edgeOmissions;
   if (derivation) plan.derived = { scenarios: derived.map(({ file }) => scenarioNameOf(file)), seeds: fewSeeds };
   const details = written.filter(testsDetails);
   if (details.length > 0 && fewSeeds < seeds) plan.oneSeed = details.map(({ file }) => scenarioNameOf(file));

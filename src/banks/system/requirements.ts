@@ -41,6 +41,11 @@ export function isOfNodeProtocol({ link }: Requirement): boolean {
   return link.startsWith(`${NODE_PROTOCOL}#`);
 }
 
+/** Whether a requirement is in the `specification` of the system's file. */
+export function isOwnRequirement({ ownRequirements = [] }: SpecifiedSystem, name: Requirement['name']): boolean {
+  return ownRequirements.some((one) => one.name === name);
+}
+
 function listInherited({ specifications, file, outside, spec }: SpecifiedSystem): Requirement[] {
   if (file === undefined) return listBankRequirements(specifications);
   // Servers know nothing of the node protocol. Only their adapters do, which are not under test.

@@ -89,6 +89,7 @@ function countUntested({ summary, additions }: ConformanceResults, problems: Sce
   const count = ({ length }: readonly unknown[], noun: string, rest = '') =>
     length === 0 ? [] : [`${pluralize(length, noun)}${rest}`];
   const skipped = notRun.filter(({ scenario }) => !problems.has(scenario));
+  const others = [summary.edgeOmissions, summary.derived?.omissions, additions?.untested].flatMap((list) => list ?? []);
   const faults = new Set(ineffectiveFaults.map(({ scenario, fault }) => `${scenario} ${fault}`));
   return [
     ...{ all: [], first: ['your program as any node but the first'], none: ['your node (pass --node)'] }[userNodes],
@@ -102,7 +103,7 @@ function countUntested({ summary, additions }: ConformanceResults, problems: Sce
     ...count(untestedGuarantees, 'guarantee'),
     ...count(untestedChecks, 'check'),
     ...count([...faults], 'fault', ' that had no effect on some seed'),
-    ...count([...(summary.derived?.omissions ?? []), ...(additions?.untested ?? [])], 'other item'),
+    ...count(others, 'other item'),
     ...(summary.host === 'sim' && !additions?.isWholeSuite ? ['real time'] : []),
     'other schedules',
   ];

@@ -153,6 +153,7 @@ function listUntested(summary: ConformanceSummary, added: SummaryAdditions | und
     ...scenarios,
     ...listUntestedRequirements(summary.requirements ?? [], isAbridged),
     ...(added?.untested ?? []),
+    ...(summary.edgeOmissions ?? []),
     ...(derived?.omissions ?? []),
     ...ineffectiveFaults.map(
       ({ scenario, fault, fired, runs }) =>

@@ -43,6 +43,8 @@ export interface ConformancePlan {
   /** The scenarios that get one seed in place of `seeds`. */
   oneSeed?: string[];
   requirements?: readonly PlannedRequirement[];
+  /** Sentences on what the edge cases leave out. Absent if there are none. */
+  edgeOmissions?: string[];
   /** The names of those `scenarios` that are derived from a system file, and the number of runs that each gets. */
   derived?: { scenarios: readonly string[]; seeds: number };
 }
@@ -56,7 +58,7 @@ export interface UntestedItem {
 
 /** What a conformance test covered and what it left out. `--json` prints it as is, under `conformance`. */
 export interface ConformanceSummary
-  extends Pick<ConformancePlan, 'system' | 'userNodes' | 'host' | 'seeds' | 'oneSeed'> {
+  extends Pick<ConformancePlan, 'system' | 'userNodes' | 'host' | 'seeds' | 'oneSeed' | 'edgeOmissions'> {
   /** The numbers of scenarios in all, of those that started, of those that passed with every seed, and of those that did so except for a warning. */
   scenarios: { total: number; started: number; passed: number; warned?: number };
   /** Present if the system's specification names its requirements. */
@@ -112,7 +114,7 @@ export function summarizeConformance(
   stoppedBy: SkipReason,
   unsupported: ReadonlyMap<number, string> = new Map(),
 ): ConformanceSummary {
-  const { system, spec, userNodes, host, seeds, oneSeed, scenarios, requirements = [], derived } = plan;
+  const { system, spec, userNodes, host, seeds, oneSeed, edgeOmissions, scenarios, requirements = [], derived } = plan;
   const reasonFor = (number: number): SkipReason => (unsupported.has(number) ? 'unsupported-feature' : stoppedBy);
   // A check that no run included would repeat the entry of the guarantee that it checks.
   const isListedAsGuarantee = (check: string) =>
@@ -148,6 +150,7 @@ export function summarizeConformance(
     host,
     seeds,
     ...(oneSeed && { oneSeed }),
+    ...(edgeOmissions && { edgeOmissions }),
     scenarios: {
       total: scenarios.length,
       started: results.filter(({ own }) => own.length > 0).length,

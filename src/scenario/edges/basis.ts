@@ -1,7 +1,7 @@
 /** What all edge scenarios of a system start from: a small cluster, and valid calls of its operations. */
 
 import { type EdgeKind, type EdgeTarget, parseEdgeTarget } from '../../banks/system/edge-kinds.js';
-import { requirementsOf } from '../../banks/system/requirements.js';
+import { isOwnRequirement, requirementsOf } from '../../banks/system/requirements.js';
 import type { EdgeSetup, System } from '../../banks/system/system.js';
 import { holdersOf } from '../../history/groups.js';
 import { sourceOfReference } from '../../history/references.js';
@@ -163,17 +163,23 @@ export function withSourceOperations({ system }: EdgeBasis, operations: readonly
   return [...new Set(operations.flatMap(expand))];
 }
 
-/** Returns the first body that a new client sends for a call, if that can be known before a run. */
-export function buildFirstRequest({ system, placement }: EdgeBasis, call: EdgeCall, tx: string): Body | undefined {
+/** Returns the first body that a new client sends for a call. If that cannot be known before a run, it returns why. */
+export function tryFirstRequest({ system, placement }: EdgeBasis, call: EdgeCall, tx: string): Body | string {
   const context = { at: call.at, tx, memory: {}, placement };
   try {
     const first = startCoroutine(system.operations[call.operation], call.args, context).next();
-    return first.done ? undefined : first.value.ask?.[0]?.body;
+    return (first.done ? undefined : first.value.ask?.[0]?.body) ?? 'it does not begin with a request';
   } catch (error) {
     // A user's function may need the value of a reference, or what an earlier reply has left in the client's memory.
-    if (error instanceof SystemFileError) return undefined;
+    if (error instanceof SystemFileError) return error.message;
     throw error;
   }
+}
+
+/** Like `tryFirstRequest`, but without the reason. `listEdgeOmissions` reports that. */
+export function buildFirstRequest(basis: EdgeBasis, call: EdgeCall, tx: string): Body | undefined {
+  const body = tryFirstRequest(basis, call, tx);
+  return typeof body === 'string' ? undefined : body;
 }
 
 export type EdgeMark = EdgeTarget & { requirement: Requirement };
@@ -190,7 +196,6 @@ export function findMarked(basis: EdgeBasis, kind: EdgeKind): Requirement[] {
   const marked = [...new Set(listEdgeMarks(basis, kind).map(({ requirement }) => requirement))];
   const prefer = (among: Requirement[], isPreferred: (one: Requirement) => boolean) =>
     among.some(isPreferred) ? among.filter(isPreferred) : among;
-  const isOwn = ({ name }: Requirement) => basis.system.ownRequirements?.some((one) => one.name === name) === true;
   const strictest = prefer(marked, ({ level }) => level === 'must');
-  return prefer(strictest, isOwn);
+  return prefer(strictest, ({ name }) => isOwnRequirement(basis.system, name));
 }

@@ -1,11 +1,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { SYSTEMS } from '../../banks/registry.js';
 import type { System } from '../../banks/system/system.js';
 import { openConformanceScenarios } from '../../conform/select-scenarios.js';
 import { openSystemFile } from '../../run/open-system.js';
 import { authorOf } from '../../run/scenario-author.js';
-import { deriveEdgeScenarios } from './derive-edges.js';
+import { deriveEdgeScenarios, listEdgeOmissions } from './derive-edges.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'touchstone-derive-edges-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -120,9 +121,15 @@ function openModule(keys: string) {
   return openSystemFile(file);
 }
 
-test('a function may need the value of a reference', () => {
+test('a function may need the value of a reference, and what that leaves out is named', () => {
   const cancel = "{ args: { id: { from: 'book.id' } }, request: ({ id }) => ({ type: 'cancel', id: id.trim() }) }";
-  expect(namesOf(openModule(`operations: { book: {}, cancel: ${cancel} }`))).toContain('lost-replies');
+  const system = openModule(`operations: { book: {}, cancel: ${cancel} }`);
+  expect(namesOf(system)).toContain('lost-replies');
+  expect(listEdgeOmissions(system)).toEqual([expect.stringMatching(/lost replies of cancel: .* threw .*id\.trim/)]);
+});
+
+test('no operation of a built-in system is left out', () => {
+  expect(Object.values(SYSTEMS).flatMap((system) => listEdgeOmissions(system))).toEqual([]);
 });
 
 test('a program misses a reply only if the system tolerates loss', () => {

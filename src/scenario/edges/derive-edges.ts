@@ -2,16 +2,24 @@
  * Derives the edge scenarios of a bank or a system file from its operations, their meanings and schemas, and the marks of its
  * specification. They depend on nothing else, so a name always stands for the same scenario.
  *
- * Each varies one thing that ordinary workloads leave alone, and some then add crashes. It assumes only what the node protocol or a mark states. A node may
- * answer an unusual request with an error, but a wrong result is found by the system's checks, as in any run.
+ * Each varies one thing that ordinary workloads leave alone, and some then add crashes. It assumes only what the node protocol or a
+ * mark states. A node may answer an unusual request with an error, but a wrong result is found by the system's checks, as in any run.
  */
 
 import { BASIC_CHECKS } from '../../../checkers/registry.js';
 import { isOfNodeProtocol, requirementsOf } from '../../banks/system/requirements.js';
 import type { EdgeSetup, System } from '../../banks/system/system.js';
 import { REVISION } from '../../history/revision.js';
-import { createEdgeBasis, type Edge, type EdgeBasis, type EdgeOptions, type Fields } from './basis.js';
-import { rejectInvalidRequests } from './invalid-requests.js';
+import {
+  createEdgeBasis,
+  drawCall,
+  type Edge,
+  type EdgeBasis,
+  type EdgeOptions,
+  type Fields,
+  tryFirstRequest,
+} from './basis.js';
+import { listTestedOperations, rejectInvalidRequests } from './invalid-requests.js';
 import { interruptRecovery } from './restarts.js';
 import { loseReplies, repeatRequests, runLong, useOtherSize } from './unusual-loads.js';
 import {
@@ -75,6 +83,20 @@ export function deriveEdgeScenarios(system: System, options: EdgeOptions = {}): 
       // This drops the keys that are undefined.
       document: JSON.parse(JSON.stringify(document)),
     };
+  });
+}
+
+/** Returns a sentence for each operation that some edge cases leave out, because they must know its request in advance. */
+export function listEdgeOmissions(system: System, options: EdgeOptions = {}): string[] {
+  if (!hasEdgeScenarios(system)) return [];
+  const basis = createEdgeBasis(system, (system.edgeSetups ?? DEFAULT_SETUPS)[0], options);
+  return listTestedOperations(basis).flatMap((name) => {
+    const why = tryFirstRequest(basis, drawCall(basis, name, basis.nodes[0], { round: 0 }), 't');
+    if (typeof why !== 'string') return [];
+    const cases = basis.updates.includes(name)
+      ? 'Invalid requests, repeated requests and lost replies'
+      : 'Invalid requests';
+    return `${cases} of ${name}: its request cannot be built before a run (${why}).`;
   });
 }
 

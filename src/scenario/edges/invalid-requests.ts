@@ -117,7 +117,7 @@ function listFields(basis: EdgeBasis, { operation }: EdgeCall, body: Body): Requ
 }
 
 /** A user's operation may be left out of the mix, as a final read often is. Those of a built-in protocol then need other settings. */
-function listTestedOperations({ system: { operations }, isExact, updates, reads }: EdgeBasis): string[] {
+export function listTestedOperations({ system: { operations }, isExact, updates, reads }: EdgeBasis): string[] {
   return isExact
     ? [...updates, ...reads]
     : Object.keys(operations).filter((name) => operations[name].feature === undefined);
