@@ -81,7 +81,8 @@ describe('a check that was not exercised', () => {
     }));
 
   const listing = (check: unknown): Project => ({
-    ...withSystem(REGISTER, { checks: [...REGISTER.system!.checks!, check], nodeCounts: [1] }),
+    // The node keeps its value in memory, so the suite must not crash it.
+    ...withSystem(REGISTER, { checks: [...REGISTER.system!.checks!, check], nodeCounts: [1], tolerates: {} }),
     scenario: { nodes: { count: 1 }, steps: [{ put: { value: 1 } }, 'get'] },
     rules: { 'idle.mjs': "export const always = { never: ({ type }) => { if (type === 'delete') assert(false); } };" },
   });
