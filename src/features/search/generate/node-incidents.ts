@@ -7,6 +7,8 @@ import { affordableMs, LONG_OUTAGE_MS, LONGEST_HIDDEN_TIMEOUT_MS } from './time-
 /** These incidents take nodes to a state that a short, small run never reaches. */
 
 const HEAVY_LOAD_SHARE = 0.07;
+/** Systems with costly operations get fewer. This is about as much as three storms of theirs. */
+const HEAVY_LOAD_STEPS = 45_000;
 /** A rare outage may cost this many budgets. With more, an isolated node would exceed its quota of messages. */
 const MAX_OVERSPENDING = 6;
 const LONG_OUTAGE_SHARES = { min: 0.06, max: 0.2 };
@@ -50,7 +52,7 @@ function createLoadedOutage(context: FaultContext): Incident {
 /** Fills logs, segments, batches and caches. A node may miss it all and have to catch up, or restart and have to load it. */
 function createHeavyLoad(context: FaultContext): Incident {
   const { draw, start, hop, nodes, clients, profile, allows } = context;
-  const operations = draw.magnitude(350, 2800);
+  const operations = Math.min(draw.magnitude(350, 2800), HEAVY_LOAD_STEPS / (profile.operationCost?.steps ?? 1));
   const latency = profile.latencyMs + 3 * hop;
   // Clients think twice as long as they wait, so that conflicts leave most operations alone.
   const length = Math.min((3 * latency * operations) / clients.length, 2 * affordableMs(profile, 0));

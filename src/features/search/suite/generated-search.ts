@@ -41,6 +41,15 @@ const SEARCH_SEEDS_PER_SEED = 20;
 /** A system with members takes seconds for each seed, so it gets fewer. */
 const MEMBER_SEARCH_SEEDS_PER_SEED = 4;
 
+/** A bank's many scenarios leave less to find. These seeds still lose each type of its messages. */
+const BANK_SEARCH_SEEDS = 80;
+
+function countNodeSeeds(nameOrPath: string, { seeds }: RunRequest): number {
+  if (seeds !== undefined) return SEARCH_SEEDS_PER_SEED * seeds;
+  const isBank = resolveSystemArgument(nameOrPath).specifications !== undefined;
+  return isBank ? BANK_SEARCH_SEEDS : MAX_CONFORMANCE_SEARCH_SEEDS;
+}
+
 /** Runs a short generated search, always on the same seeds, so that its result changes only if the node does. */
 export async function searchAfterScenarios(
   nameOrPath: string,
@@ -50,9 +59,7 @@ export async function searchAfterScenarios(
   onSaved: (report: Report, history: History | undefined) => void,
 ): Promise<ConformanceSearch> {
   const { out, jobs, node, transport, simulator, mix, client, blackBox, config, mutant } = request;
-  const wanted = derived
-    ? MEMBER_SEARCH_SEEDS_PER_SEED * derived.seeds
-    : SEARCH_SEEDS_PER_SEED * (request.seeds ?? Infinity);
+  const wanted = derived ? MEMBER_SEARCH_SEEDS_PER_SEED * derived.seeds : countNodeSeeds(nameOrPath, request);
   const failedSeed = isSelection({ notRun }) ? request.lastFailed?.searchSeed : undefined;
   const seeds = failedSeed === undefined ? Math.min(MAX_CONFORMANCE_SEARCH_SEEDS, wanted) : 1;
   const search: RunRequest = {
