@@ -39,7 +39,7 @@ testSystem(paxosBank, {
   'late-vote': ['decided-twice', 'decision-under-a-new-number', 'abort-told-as-commit', 'given-up-past-the-log'],
   'large-clusters': ['majority-of-three', 'reads-wait-for-a-payment', 'exact-balance-refused'],
   'long-absence': ['checkpoint-without-balances'],
-  'cluster-restart': ['checkpoint-without-slots'],
+  'must-far-behind': ['checkpoint-without-slots'],
   'few-payments-in-one-cluster': ['checkpoint-on-top'],
   'few-payments-between-clusters': ['held-by-client', 'decision-told-once', 'old-lock-stolen'],
   'leaders-fall': ['promise-forgotten', 'gaps-passed-over', 'conflict-and-kept'],

@@ -25,6 +25,7 @@ testSystem(shardBank, {
     'written-over',
     'vote-before-sync',
     'given-up-in-doubt',
+    'doubt-taken-for-abort',
   ],
   'large-clusters': ['majority-of-three', 'last-record-dropped', 'log-discarded', 'never-caught-up'],
   'few-payments-in-one-cluster': [
@@ -33,15 +34,16 @@ testSystem(shardBank, {
     'promise-forgotten',
     'reads-wait-for-a-payment',
     'freed-twice-fatal',
-    'sync-asked-again',
     'checkpoint-on-top',
-    'checkpoint-without-balances',
-    'checkpoint-without-slots',
   ],
-  'few-payments-between-clusters': ['old-leader-obeyed', 'prepared-as-plain', 'doubt-taken-for-abort'],
+  'few-payments-between-clusters': ['prepared-as-plain'],
   'leaders-fall': ['gaps-passed-over'],
   'votes-lost': ['decision-under-a-new-number'],
-  'clients-fall': ['held-by-client'],
+  'must-disk-faults': ['sync-asked-again'],
+  'long-absence': ['checkpoint-without-balances'],
+  'must-far-behind': ['checkpoint-without-slots'],
+  'old-ballot': ['old-leader-obeyed'],
+  'must-missed-decision': ['held-by-client'],
 });
 
 /** c2 makes a transfer within the first cluster. Then c1 makes two transfers from the first cluster to the second. */

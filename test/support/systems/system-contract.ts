@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import type { System } from '../../../src/banks/system/system.js';
 import { DEFAULT_SIMULATED_SEEDS } from '../../../src/conform/plan-suite.js';
+import { testsDetails } from '../../../src/conform/select-scenarios.js';
 import { courseOf } from '../../../src/features/courses/banks/courses.js';
 import {
   assignmentInputToScenario,
@@ -144,7 +145,7 @@ export function testSystem(system: System<any>, mutantsByScenario: MutantsByScen
     const detects = (scenario: Scenario, name: string): boolean => {
       const nodes = scenario.nodes.map((node) => ({ ...node, run: { mutant: name } }));
       const { kills } = system.mutants[name]!;
-      return Array.from({ length: MAX_SEEDS }, (_, i) => i + 1).some((seed) =>
+      return Array.from({ length: testsDetails(scenario) ? 1 : MAX_SEEDS }, (_, i) => i + 1).some((seed) =>
         violatedRules(checkInSimulation({ ...scenario, nodes, seed }).checks).some((rule) => kills.includes(rule)),
       );
     };

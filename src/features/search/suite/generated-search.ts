@@ -41,13 +41,17 @@ const SEARCH_SEEDS_PER_SEED = 20;
 /** A system with members takes seconds for each seed, so it gets fewer. */
 const MEMBER_SEARCH_SEEDS_PER_SEED = 4;
 
-/** A bank's many scenarios leave less to find. These seeds still lose each type of its messages. */
-const BANK_SEARCH_SEEDS = 80;
+/**
+ * A bank's many scenarios leave less to find, and least if its nodes never restart. These seeds still lose each type of its
+ * messages.
+ */
+const BANK_SEARCH_SEEDS = { withCrashes: 80, otherwise: 40 };
 
 function countNodeSeeds(nameOrPath: string, { seeds }: RunRequest): number {
   if (seeds !== undefined) return SEARCH_SEEDS_PER_SEED * seeds;
-  const isBank = resolveSystemArgument(nameOrPath).specifications !== undefined;
-  return isBank ? BANK_SEARCH_SEEDS : MAX_CONFORMANCE_SEARCH_SEEDS;
+  const { specifications, spec } = resolveSystemArgument(nameOrPath);
+  if (specifications === undefined) return MAX_CONFORMANCE_SEARCH_SEEDS;
+  return BANK_SEARCH_SEEDS[spec.tolerates.crashes ? 'withCrashes' : 'otherwise'];
 }
 
 /** Runs a short generated search, always on the same seeds, so that its result changes only if the node does. */
