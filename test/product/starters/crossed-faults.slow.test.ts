@@ -40,6 +40,13 @@ test('a log that does not sync what it has recovered', () => {
 
 test('a prepared participant that aborts after 40 retries, within the seeds of conform', () => {
   const vote = ['!accounts.has(from)) sendVote', '!accounts.has(from) && attempt <= 40) sendVote'] as const;
-  const result = testWithBug('paxos-bank/typescript/node.mts', ...vote, ['explore', 'paxos-bank', '--seeds', '100']);
+  const result = testWithBug('paxos-bank/typescript/node.mts', ...vote, [
+    'explore',
+    'paxos-bank',
+    '--first-seed',
+    '1',
+    '--seeds',
+    '80',
+  ]);
   expect(result).toEqual(failsWith(/atomic-commit\//));
 });
