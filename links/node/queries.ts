@@ -26,7 +26,9 @@ function describeState(): string {
   const state = (process as NodeJS.EventEmitter).listeners(STATE_EVENT).at(-1);
   if (state === undefined) return '';
   try {
-    return JSON.stringify({ value: toBoundedJson(state()) ?? null });
+    const value: unknown = state();
+    if (typeof Object(value).then === 'function') return JSON.stringify({ error: 'it must not return a promise' });
+    return JSON.stringify({ value: toBoundedJson(value) ?? null });
   } catch (error) {
     return JSON.stringify({ error: toBoundedJson(error instanceof Error ? String(error) : error) ?? null });
   }

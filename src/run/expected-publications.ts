@@ -146,8 +146,9 @@ function findWrongOrder(
       if (selected[met.length]?.has(row)) met.push(row);
       else if (firstEntryOf(row) > met.length) {
         const late = group.find((other) => other > row && selected[met.length].has(other));
-        const summary = `${scope}the ${names[firstEntryOf(row)]} came too early; expected the ${names[met.length]} first`;
-        return { summary, events: late === undefined ? [row] : [row, late] };
+        const [found, awaited] = [names[firstEntryOf(row)], names[met.length]];
+        if (late === undefined) return { summary: `${scope}no ${awaited} came before the ${found}`, events: [row] };
+        return { summary: `${scope}the ${found} came too early; expected the ${awaited} first`, events: [row, late] };
       }
     }
     if (met.length < inOrder.length)

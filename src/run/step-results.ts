@@ -10,7 +10,7 @@ import { maskQuotedData } from '../history/output-masking.js';
 import type { AllowedOutcome, OperationStep } from '../scenario/scenario.js';
 import { joinWithAnd, truncateText } from '../support/format-text.js';
 import type { OperationCompletion } from './clients/session.js';
-import { formatValueRule, matchesValueRule, readBodyField } from './value-rule.js';
+import { differsOnlyInType, formatValueRule, matchesValueRule, readBodyField } from './value-rule.js';
 
 export interface StepObservation {
   /** `ok`, `refused`, `fail` or `info`. */
@@ -83,6 +83,10 @@ export function explainMismatch(
 ): string | undefined {
   if (outcome === 'refused' && allowed.some((one) => 'outcome' in one && one.outcome === 'fail'))
     return '"fail" means an error. For a refusal, write "expect: refused"';
+  for (const [name, rule] of allowed.flatMap((one) => ('values' in one ? Object.entries(one.values) : []))) {
+    const value = readBodyField({ ...translated, ...fields }, name);
+    if (differsOnlyInType(rule, value)) return `The types differ: ${name} is ${JSON.stringify(value)}`;
+  }
   // Only an error has a code.
   const missing = listExpectedFields(allowed).find(
     (name) => name !== 'code' && readBodyField({ ...translated, ...fields }, name) === undefined,

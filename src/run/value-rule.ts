@@ -25,12 +25,15 @@ export function readBodyField(fields: Record<string, unknown>, name: string): un
   return path.reduce<unknown>(readOwn, fields);
 }
 
-/** A number also matches its string form, and a history's placeholder matches its secret. */
+/** A history's placeholder matches its secret. */
 function isSame(value: unknown, expected: unknown): boolean {
-  if (value === expected || typeof expected !== 'string') return value === expected;
-  return typeof value === 'string'
-    ? matchesPlaceholders(value, expected)
-    : typeof value === 'number' && String(value) === expected;
+  const areTexts = typeof value === 'string' && typeof expected === 'string';
+  return value === expected || (areTexts && matchesPlaceholders(value, expected));
+}
+
+/** Returns true if a value fails a rule only by its type, as "1" does for 1. A report shows both alike. */
+export function differsOnlyInType(rule: ValueRule, value: unknown): boolean {
+  return 'equals' in rule && value !== rule.equals && value !== undefined && String(value) === String(rule.equals);
 }
 
 /** Formats a rule as `14`, `one of 10, 14`, `10 to 14` or `{ids: [1, 2]}`. */
