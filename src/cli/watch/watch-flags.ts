@@ -1,4 +1,5 @@
 import { text } from 'node:stream/consumers';
+import { setTimeout } from 'node:timers/promises';
 import { type Command, Option } from 'commander';
 import { EXIT } from '../../app/exit-code.js';
 import type { CommandAction } from '../command-extension.js';
@@ -27,6 +28,9 @@ export function addWatchFlags(command: Command): void {
     .addOption(new Option('--watch-round', 'run one round for the process that watches').hideHelp());
 }
 
+/** A round that is due already has its scope by then. */
+const IDLE_MS = 20;
+
 /** Returns the action of a command that has those flags. */
 export function withWatchMode(command: Command, action: CommandAction<never>): CommandAction<WatchFlags> {
   return async (args, flags, console) => {
@@ -34,7 +38,10 @@ export function withWatchMode(command: Command, action: CommandAction<never>): C
     if (watch !== true) return action(args, flags as never, console);
     if (watchRound !== true) return (await import('./watch-loop.js')).watchCommand(command, args, console);
     // Until the round is due, this process must read none of the user's files.
-    const scope = await text(console.openInput!().stream);
+    const arrival = text(console.openInput!().stream);
+    const isIdle = (await Promise.race([arrival, setTimeout(IDLE_MS)])) === undefined;
+    if (isIdle) (await import('./warm-up.js')).warmUpRound();
+    const scope = await arrival;
     if (scope === '') return EXIT.interrupted;
     // The wait was no silence that a progress line should break.
     console.err('');
