@@ -46,7 +46,7 @@ test('a prepared participant that aborts after 40 retries, within the seeds of c
     '--first-seed',
     '1',
     '--seeds',
-    '80',
+    '52',
   ]);
   expect(result).toEqual(failsWith(/atomic-commit\//));
 });

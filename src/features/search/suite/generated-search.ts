@@ -45,7 +45,7 @@ const MEMBER_SEARCH_SEEDS_PER_SEED = 4;
  * A bank's many scenarios leave less to find, and least if its nodes never restart. These seeds still lose each type of its
  * messages.
  */
-const BANK_SEARCH_SEEDS = { withCrashes: 80, otherwise: 40 };
+const BANK_SEARCH_SEEDS = { withCrashes: 52, otherwise: 40 };
 
 function countNodeSeeds(nameOrPath: string, { seeds }: RunRequest): number {
   if (seeds !== undefined) return SEARCH_SEEDS_PER_SEED * seeds;
