@@ -55,7 +55,7 @@ export function onPromise(state: PaxosState, { row, node, group, ballot, instanc
 
 /**
  * A promise must report the acceptor's latest vote for a slot, except that a chosen value may be reported with the ballot
- * in which it was chosen. Returns false if a violation was reported.
+ * in which it was chosen, or with a later one in which a peer has accepted it again. Returns false if a violation was reported.
  */
 function checkLatestVote(
   state: PaxosState,
@@ -69,8 +69,10 @@ function checkLatestVote(
   if (latest === undefined || reported === undefined || latest.isDisputed) return true;
   const { ballot, value } = reported;
   const isOther = ballot.key === latest.ballot.key && value.tx !== latest.value.tx;
-  const inBallot = tallies.filter((tally) => tally.ballot.key === ballot.key);
-  if (!isOther && (!isLowerBallot(ballot, latest.ballot) || mayBeChosen(state, group, inBallot))) return true;
+  const untilThen = tallies.filter(
+    (tally) => tally.ballot.key === ballot.key || (isLowerBallot(tally.ballot, ballot) && tally.value.tx === value.tx),
+  );
+  if (!isOther && (!isLowerBallot(ballot, latest.ballot) || mayBeChosen(state, group, untilThen))) return true;
   const vote = formatPaxosValue(latest.value);
   state.lazyViolation('promise', () => [
     `${node}'s promise to ${to} reported a vote for ${formatPaxosValue(value)} in ${state.formatSlot(group, instance)} under ${formatBallot(ballot)}, but its latest vote was for ${vote} under ${formatBallot(latest.ballot)}.`,
