@@ -146,7 +146,8 @@ function findWrongOrder(
       if (selected[met.length]?.has(row)) met.push(row);
       else if (firstEntryOf(row) > met.length) {
         const late = group.find((other) => other > row && selected[met.length].has(other));
-        const [found, awaited] = [names[firstEntryOf(row)], names[met.length]];
+        const found = names[firstEntryOf(row)];
+        const awaited = names[met.length];
         if (late === undefined) return { summary: `${scope}no ${awaited} came before the ${found}`, events: [row] };
         return { summary: `${scope}the ${found} came too early; expected the ${awaited} first`, events: [row, late] };
       }
