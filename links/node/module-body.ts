@@ -20,16 +20,25 @@ export interface SplitModule {
 
 const META = '$importMeta';
 
+function parseModule(text: string, onToken: Acorn.Token[] = []): Acorn.Program {
+  return (realRequire('acorn') as typeof Acorn).parse(text, { ecmaVersion: 'latest', sourceType: 'module', onToken });
+}
+
+/** Returns the line of a module's first syntax error, if it has one. */
+export function findSyntaxErrorLine(text: string): number | undefined {
+  try {
+    return void parseModule(text);
+  } catch (error) {
+    return Object(error).loc?.line;
+  }
+}
+
 /** Returns undefined if the module has a top-level `await`, assigns to an import, or has an export that can change or has no name. */
 export function splitModule(text: string): SplitModule | undefined {
   const tokens: Acorn.Token[] = [];
   let program: Acorn.Program;
   try {
-    program = (realRequire('acorn') as typeof Acorn).parse(text, {
-      ecmaVersion: 'latest',
-      sourceType: 'module',
-      onToken: tokens,
-    });
+    program = parseModule(text, tokens);
   } catch {
     return undefined;
   }

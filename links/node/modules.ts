@@ -10,7 +10,7 @@ import { OLDEST_NODE_RELEASE } from '../../src/support/package-root.js';
 import { RUNNER_PACKAGE } from '../../src/support/typescript/runner-command.js';
 import { isTypeScriptFile } from '../../src/support/typescript/user-modules.js';
 import { perIncarnation, refuse } from './incarnation.js';
-import { type SplitModule, splitModule } from './module-body.js';
+import { findSyntaxErrorLine, type SplitModule, splitModule } from './module-body.js';
 import { createNatsStandIn, NATS_PACKAGE } from './nats-client.js';
 import { preservingRandomness } from './randomness.js';
 import { nodeError, realm, realRequire, replaceProperties, type Untyped } from './real.js';
@@ -212,7 +212,10 @@ function createEsModule(file: string): vm.Module {
     });
   } catch (error) {
     // Node.js does not reveal the position of a syntax error in an ES module.
-    if (error instanceof SyntaxError) error.message += ` in ${basename(file)}`;
+    if (error instanceof SyntaxError) {
+      const line = findSyntaxErrorLine(text);
+      error.message += line === undefined ? ` in ${basename(file)}` : ` at ${basename(file)}:${line}`;
+    }
     throw error;
   }
 }

@@ -258,6 +258,7 @@ describe('the process', () => {
       / at js-yaml\/\S+, called from node\.mjs:2$/,
     ],
     ['a syntax error', { 'node.cjs': '\nlet let;' }, 1, /^SyntaxError: .* at node\.cjs:2$/],
+    ['a syntax error in an ES module', '\n\nlet let;', 1, /^SyntaxError: .* at node\.mjs:3/],
     ['an await that never finishes', 'await new Promise(() => {});', 13, /top-level await/],
   ])('ends with %s, and says where', (_, program, code, lastLine) => {
     const result = simulate(program);
