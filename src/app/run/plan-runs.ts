@@ -107,6 +107,8 @@ export function openScenarios(
   // A folder may hold a system file beside its scenarios.
   const systemFiles = new Set(scenarios.map(({ definition }) => definition.file));
   const errors = problems.filter(({ file }) => !systemFiles.has(resolve(file)));
-  if (errors.length > 0) throw new ScenarioError(errors);
+  // Each scenario of a system file reports that file's errors.
+  const distinct = new Map(errors.map((error) => [JSON.stringify(error), error]));
+  if (distinct.size > 0) throw new ScenarioError([...distinct.values()]);
   return scenarios;
 }
