@@ -54,7 +54,7 @@ faults:
   - {at: 1s, for: 500ms, partition: {isolate: n1}}
 expect: pass
 `,
-    notes: [`The guide is ${join(PACKAGE_ROOT, 'docs/nodes.md')}`],
+    notes: [`The guide is ${join(PACKAGE_ROOT, 'docs/maelstrom.md')}`],
   };
 }
 
