@@ -26,17 +26,25 @@ test.each(blocks)('the scenario at $where meets its expectation', ({ file, text,
   if (file.startsWith('specs/')) expect(verdict.verdict).toBe('pass');
 });
 
-const withMutants = blocks.flatMap((block) => {
-  const mutant = /Fails with --mutant ([\w-]+)/.exec(block.text)?.[1];
-  return mutant === undefined ? [] : [{ ...block, mutant }];
-});
+const CHECKS_PAGE = 'docs/checks.md';
+const violations = parseCodeBlocks(readRepositoryFile(CHECKS_PAGE)).filter(({ info }) => info === 'text violation');
+const withMutants = blocks
+  .filter(({ file }) => file === CHECKS_PAGE)
+  .map((block, index) => ({
+    ...block,
+    mutant: /Fails with --mutant ([\w-]+)/.exec(block.text)![1]!,
+    shown: violations[index]!.text.trim().replace(/\s+/g, ' '),
+  }));
 
 test('the guide has a scenario and a mutant for each of the six properties', () => {
   expect(withMutants).toHaveLength(6);
 });
 
-test.each(withMutants)('$mutant fails the check that the scenario at $where names', ({ text, where, mutant }) => {
+test.each(withMutants)('$mutant causes the violation shown after $where', ({ text, where, mutant, shown }) => {
   const scenario = parseScenario(text, where, SCENARIO_CONTEXT);
   const { checks } = runInSimulation(withMutant(scenario, mutant));
-  expect(checks.find(({ checker }) => checker === scenario.checks[0]!.name)?.verdict).toBe('fail');
+  const check = checks.find(({ checker }) => checker === scenario.checks[0]!.name)!;
+  expect(check.violations.map(({ rule, summary }) => `FAIL ${check.checker}/${rule}: ${summary}`)).toContainEqual(
+    expect.stringContaining(shown),
+  );
 });
