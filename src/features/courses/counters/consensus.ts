@@ -2,8 +2,10 @@ import type { History } from '../../../history/history.js';
 import { type CounterSource, matchLocalEvent, matchSend, readField, toKey } from './source.js';
 
 export interface ConsensusCounters {
+  /** Distinct ballots in the node's prepare messages and `lead` events. */
   electionsStarted: number | null;
   electionsWon: number | null;
+  /** Distinct proposals in the node's messages that propose, and in its votes in its own ballots. */
   proposalsMade: number | null;
   proposalsAccepted: number | null;
 }

@@ -4,9 +4,13 @@ import type { History } from '../../../history/history.js';
 import { type CounterSource, matchSend } from './source.js';
 
 export interface TransactionCounters {
+  /** Operations of which a client's request was delivered to the node. A forwarded request counts where the client sent it. */
   transactions: number | null;
+  /** Those that succeeded, if the node's last reply to reach the client was not an error. */
   transactionsSuccessful: number | null;
+  /** Those in which that reply was an error, and those that the node answered and that failed or were refused. */
   transactionsFailed: number | null;
+  /** The sum of the times from the client's first request to the node until the node's last reply arrived. */
   transactionTimeMs: number | null;
   transactionsTimed: number | null;
   lockTimeouts: number | null;

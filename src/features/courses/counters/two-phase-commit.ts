@@ -3,10 +3,12 @@ import type { History } from '../../../history/history.js';
 import { type CounterSource, matchSend, readField } from './source.js';
 
 export interface TwoPhaseCounters {
+  /** Transfers for which the node sent any message of two-phase commit, and whose first prepare came from its cluster. */
   twoPhaseAsCoordinator: number | null;
   twoPhaseAsParticipant: number | null;
   twoPhaseCommits: number | null;
   twoPhaseAborts: number | null;
+  /** The sum of the times from a transfer's first prepare until the node first sent, received or acknowledged the decision. */
   twoPhaseTimeMs: number | null;
   twoPhaseTimed: number | null;
 }
