@@ -33,6 +33,12 @@ const PAGES: Readonly<Record<string, () => string[] | Promise<string[]>>> = {
   'json-output.md': jsonOutputPage,
 };
 
+/** The keys of a scenario and of its faults that only Touchstone writes. The schemas accept them, but the manual leaves them out. */
+const TOOL_WRITTEN_KEYS = {
+  scenario: ['revision', 'generated', 'digest', 'trials', 'program', 'recorded', 'kept.rule', 'kept.idle'],
+  fault: ['stream'],
+};
+
 export const REFERENCE_PAGES = Object.keys(PAGES);
 
 export async function generateReferencePage(file: string): Promise<string> {
@@ -233,8 +239,8 @@ function scenarioPage(): string[] {
   );
   return [
     '# Scenario keys',
-    '[Scenarios](../scenarios.md) is the introduction. `steps[].x` is the key `x` of one step.',
-    schemaTable({ ...root, properties }, { root, links }),
+    '[Scenarios](../scenarios.md) is the introduction. `steps[].x` is the key `x` of one step. Files that Touchstone writes may have further keys, which you need not change.',
+    schemaTable({ ...root, properties }, { root, links, omitted: TOOL_WRITTEN_KEYS.scenario }),
     '## Value types',
     markdownTable(['Type', 'Description', 'Examples'], types),
     '## Systems',
@@ -287,7 +293,7 @@ function faultsPage(): string[] {
     'An entry of `faults` combines one of the faults below with these common keys. All but `random` and `nemesis` need `at` or `when`. ' +
       '[Scenarios](../scenarios.md#faults) has examples, and the value types are in the ' +
       '[scenario reference](scenario.md#value-types).',
-    schemaTable({ properties: FAULT_TIMING_SCHEMAS }, { root }),
+    schemaTable({ properties: FAULT_TIMING_SCHEMAS }, { root, omitted: TOOL_WRITTEN_KEYS.fault }),
     ...describeFaultsByHost(),
     ...sections,
   ];

@@ -28,6 +28,8 @@ export interface SchemaTableOptions {
   root: DocumentedSchema;
   /** Keys that are documented elsewhere, each with the text for its "Value" cell. Their children are not listed. */
   links?: Readonly<Record<string, string>>;
+  /** Keys that get no row. Neither do their children. */
+  omitted?: readonly string[];
   /** Most keys of a document that Touchstone writes are always present, so its table marks the optional ones instead. */
   isOutput?: boolean;
 }
@@ -48,7 +50,7 @@ export function schemaTable(schema: DocumentedSchema, options: SchemaTableOption
  */
 export function listSchemaRows(
   schema: DocumentedSchema,
-  { root, links = {}, isOutput = false }: SchemaTableOptions,
+  { root, links = {}, omitted = [], isOutput = false }: SchemaTableOptions,
 ): string[][] {
   const rows = new Map<string, string[]>();
   const firstParents = new Map<string, string>();
@@ -83,7 +85,7 @@ export function listSchemaRows(
   }
 
   function addKey(declared: DocumentedSchema, path: string, isRequired: boolean): void {
-    if (rows.has(path)) return;
+    if (rows.has(path) || omitted.includes(path)) return;
     const key = resolve(declared, root);
     const description = key.description?.replace(/(?<![.?])$/, '.') ?? '';
     const first = description.length < MIN_SHARED_DESCRIPTION ? path : getOrCreate(firstKeys, description, () => path);
