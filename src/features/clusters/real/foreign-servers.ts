@@ -11,6 +11,9 @@ import { compileLocalAddress, findBuiltInAddress, mentionsVariable, readProjectT
 /**
  * Keeps a run on loopback away from the developer's own servers. A pool may connect only at its first request, when it is too late.
  * So the settings and the sources are read before anything starts. No message quotes them, because they may hold a password.
+ *
+ * A run is refused if a setting names a store's usual port on localhost. If another server listens on that port, the run is also refused
+ * if the sources have that address built in, or if nothing shows that the program reads the member's address.
  */
 
 /** A port on which programs may expect `member`, although it listens elsewhere. */

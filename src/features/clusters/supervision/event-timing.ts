@@ -1,7 +1,11 @@
 import type { MutualExclusionSpec } from '../../../history/header.js';
 import type { MemberHost, MemberLine } from '../members/member-host.js';
 
-/** Finds the earliest time at which the action behind a member's event may have happened. All times are in ns. */
+/**
+ * Finds the earliest time at which the action behind a member's event may have happened. An event thus has an interval, which ends
+ * when it is read. Two events are ordered if their intervals do not overlap, or if one member wrote both to its event file. A printed
+ * line has a longer interval than a line of that file, because the program may print it late. All times are in ns.
+ */
 export interface EventTiming {
   /** Must be called before the host is asked for new events. */
   beginPoll(): void;
