@@ -2,6 +2,9 @@
  * Checks the session guarantees and causal consistency of a store, from what its clients saw. One analysis serves all five:
  * log.ts holds the operations, links.ts finds the write of each read, causal-graph.ts orders them, stale-reads.ts finds the
  * reads that miss a write, and anomalies.ts decides which guarantees forbid that.
+ *
+ * Only causal-order reports a value that nobody wrote. The session guarantees take it for the initial value, and are
+ * unknown if only a failed operation wrote it.
  */
 
 import type { History } from '../../../src/history/history.js';
