@@ -85,7 +85,9 @@ export function explainMismatch(
     return '"fail" means an error. For a refusal, write "expect: refused"';
   for (const [name, rule] of allowed.flatMap((one) => ('values' in one ? Object.entries(one.values) : []))) {
     const value = readBodyField({ ...translated, ...fields }, name);
-    if (differsOnlyInType(rule, value)) return `The types differ: ${name} is ${JSON.stringify(value)}`;
+    const isMetInTranslation = matchesValueRule(rule, readBodyField(translated ?? {}, name));
+    if (differsOnlyInType(rule, value) && !isMetInTranslation)
+      return `The types differ: ${name} is ${JSON.stringify(value)}`;
   }
   // Only an error has a code.
   const missing = listExpectedFields(allowed).find(

@@ -9,3 +9,7 @@ test.each([
   expect([differsOnlyInType({ equals: one }, other), differsOnlyInType({ equals: other }, one)]).toEqual([true, true]);
   expect([matchesValueRule({ equals: one }, one), differsOnlyInType({ equals: one }, one)]).toEqual([true, false]);
 });
+
+test('a list or a map differs in more than its type', () => {
+  expect([[1], { toString: 1 }].map((value) => differsOnlyInType({ equals: 1 }, value))).toEqual([false, false]);
+});

@@ -33,7 +33,8 @@ function isSame(value: unknown, expected: unknown): boolean {
 
 /** Returns true if a value fails a rule only by its type, as "1" does for 1. A report shows both alike. */
 export function differsOnlyInType(rule: ValueRule, value: unknown): boolean {
-  return 'equals' in rule && value !== rule.equals && value !== undefined && String(value) === String(rule.equals);
+  const isScalar = value !== undefined && Object(value) !== value;
+  return 'equals' in rule && isScalar && value !== rule.equals && String(value) === String(rule.equals);
 }
 
 /** Formats a rule as `14`, `one of 10, 14`, `10 to 14` or `{ids: [1, 2]}`. */
