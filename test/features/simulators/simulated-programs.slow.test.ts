@@ -34,7 +34,8 @@ test('a program that exits on a failed sync is restarted among built-in nodes, a
   const history = Buffer.from(bytes!).toString();
   expect(verdict.verdict).toBe('pass');
   expect(history).toMatch(/"k":"crash","node":"n2","life":1,"why":"code 1: [^"]*EIO/);
-  expect(history).toMatch(/"k":"ready","node":"n2","life":2/);
+  // It syncs when it starts, so it may exit again while the fault lasts.
+  expect(history).toMatch(/"k":"ready","node":"n2","life":[2-9]/);
   expect(Buffer.from(runInSimulation(scenario).bytes!).toString()).toBe(history);
 });
 
