@@ -33,9 +33,12 @@ const PAGES: Readonly<Record<string, () => string[] | Promise<string[]>>> = {
   'json-output.md': jsonOutputPage,
 };
 
-/** The keys of a scenario and of its faults that only Touchstone writes. The schemas accept them, but the manual leaves them out. */
+/**
+ * The keys of a scenario and of its faults that only Touchstone writes. The schemas accept them, but the manual leaves them out.
+ * `generated`, `digest` and `recorded` stay in the manual, because they decide whether the faults of a file that a user edits must fire.
+ */
 const TOOL_WRITTEN_KEYS = {
-  scenario: ['revision', 'generated', 'digest', 'trials', 'program', 'recorded', 'kept.rule', 'kept.idle'],
+  scenario: ['revision', 'trials', 'program',  'kept.rule', 'kept.idle'],
   fault: ['stream'],
 };
 
