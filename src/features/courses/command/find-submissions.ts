@@ -1,3 +1,8 @@
+/**
+ * Decides whether a folder is one submission or a collection of them. One output, or the parts of one, makes a submission, whatever
+ * source code and notes lie beside it. So does a folder without a readable output. Several outputs or numbered entries make a
+ * collection. So do subfolders or several files in the only argument, unless they accompany a file with a name such as `out.json`.
+ */
 import { lstatSync, readdirSync, realpathSync, type Stats, statSync } from 'node:fs';
 import { basename, dirname, extname, join, parse, resolve, sep } from 'node:path';
 import { UsageError } from '../../../app/usage-error.js';
