@@ -26,6 +26,8 @@ export interface ReportExtras {
   isExcused?: ExcuseTest | undefined;
   /** Go into the JUnit and HTML files. */
   requirements?: readonly RequirementResult[] | undefined;
+  /** Returns the name under which a requirement lists a run that has broken it. The default is that of the run's file. */
+  nameOf?(report: Report): string;
   html?: HtmlWriteOptions;
 }
 
@@ -73,6 +75,7 @@ export function createReportCollector(files: ReportFiles, isVerbose?: boolean): 
             (report) => failureTexts.get(report) ?? report.because,
             extras.isExcused,
             extras.requirements,
+            extras.nameOf,
           ),
         );
       if (files.csv !== undefined) writeOutputFile('--csv', files.csv, renderCsv(all, unselected));

@@ -6,7 +6,7 @@ import { listOptionsAddedTo, PROGRAM_OPTIONS } from '../../app/options/option-ta
 import { parseRunRequest, type RunRequest } from '../../app/options/run-request.js';
 import { writeOutputFile } from '../../app/reports/output-paths.js';
 import { UsageError } from '../../app/usage-error.js';
-import { formatConformanceResults } from '../../conform/conclusion.js';
+import { formatConformanceResults, nameScenarioOf } from '../../conform/conclusion.js';
 import type { ConformHooks } from '../../conform/conform-hooks.js';
 import { openSuiteRecord, recordSuiteFailures, requestLastFailed } from '../../conform/last-failed-suite.js';
 import { DEFAULT_SIMULATED_SEEDS } from '../../conform/plan-suite.js';
@@ -237,6 +237,7 @@ async function printSuite(
         overall: suiteReport,
         isExcused,
         requirements: summary.requirements,
+        nameOf: (report) => nameScenarioOf(report, search),
         warnings,
       });
       const hasSearchFailed = search?.code === EXIT.notAsExpected;

@@ -47,6 +47,7 @@ export function renderJunit(
   textOf = (report: Report) => renderTerminalReport(report, undefined),
   isExcused: ExcuseTest = () => false,
   requirements: readonly RequirementResult[] = [],
+  nameOf = (report: Report) => scenarioNameOf(report.file ?? ''),
 ): string {
   const names = new Map<string, number>();
   const suites = reports.map((report) => {
@@ -57,9 +58,7 @@ export function renderJunit(
     return renderSuite(report, nth === 1 ? name : `${name} (${nth})`, { textOf, isExcused });
   });
   suites.push(...skipped.map(renderSkippedSuite));
-  const failing = reports.flatMap((report) =>
-    report.asExpected || isExcused(report) ? [] : scenarioNameOf(report.file ?? ''),
-  );
+  const failing = reports.flatMap((report) => (report.asExpected || isExcused(report) ? [] : nameOf(report)));
   const cases = requirements.map((requirement) => requirementCase(requirement, failing));
   if (cases.length > 0) suites.push(renderPlainSuite('requirements', cases, 0));
   return renderDocument(
