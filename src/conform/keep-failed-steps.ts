@@ -2,6 +2,7 @@ import { formatScenarioFor } from '../app/scenario-files.js';
 import { withSeed } from '../scenario/overrides.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { isDrivenBySection } from '../scenario/section.js';
+import { maskSecrets } from '../support/redact.js';
 import { slugify } from '../support/slug.js';
 import { writeNewFile } from '../support/write-new-file.js';
 import type { TestedSuite } from './conclude-suite.js';
@@ -33,5 +34,10 @@ export function keepFailedSteps(
 
 /** Writes a new file that is named after `title` and begins with `comments`, and returns its path. */
 export function copyScenario(scenario: Scenario, folder: string, title: string, comments: string[]): string {
-  return writeNewFile(folder, slugify(title, MAX_NAME_LENGTH), '.yaml', formatScenarioFor(scenario, folder, comments));
+  return writeNewFile(
+    folder,
+    slugify(maskSecrets(title), MAX_NAME_LENGTH),
+    '.yaml',
+    formatScenarioFor(scenario, folder, comments),
+  );
 }

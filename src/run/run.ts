@@ -10,6 +10,7 @@ import type { Scenario } from '../scenario/scenario.js';
 import { ScenarioError } from '../scenario/scenario-error.js';
 import { isAutomaticSimulator } from '../scenario/simulator-choice.js';
 import { withErrorPath } from '../support/error-path.js';
+import { maskSecrets } from '../support/redact.js';
 import { slugify } from '../support/slug.js';
 import { checkRun } from './check-run.js';
 import { createScenarioDriver } from './drivers/scenario-driver.js';
@@ -171,7 +172,7 @@ async function runSimulated(
 
 /** Creates a new folder, adding a numeric suffix if necessary, so that a run never overwrites another. */
 function createRunFolder(out: string, scenario: Scenario, run: string): string {
-  const name = `${slugify(scenario.name, 60)}-${run}`;
+  const name = `${slugify(maskSecrets(scenario.name), 60)}-${run}`;
   mkdirSync(out, { recursive: true, mode: 0o700 });
   for (let attempt = 1; ; attempt++) {
     const folder = join(out, attempt === 1 ? name : `${name}.${attempt}`);

@@ -1,11 +1,11 @@
 /** Plants secrets in a stored history, and searches all that the commands make of it. Each secret contains `made-up`. */
 
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { serializeTraffic, TRAFFIC_FILE } from '../../../src/features/clusters/traffic/traffic-file.js';
-import { resetSecrets } from '../../../src/support/redact.js';
+import { addSecretVariables, resetSecrets } from '../../../src/support/redact.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { checkModelTrial } from '../../support/history/trial-histories.js';
 import { unpackPage } from '../../support/report/unpack-page.js';
@@ -93,4 +93,14 @@ test.each([
   const text = [result.out, result.err, ...files].join('\n');
   expect([result.code, text.match(/.{0,60}made-up.{0,20}/g)]).toEqual([code, null]);
   expect(text).toContain(masked);
+});
+
+test("a secret in a scenario's title is not in the name of its run's folder", async () => {
+  const scenario = join(parent, 'titled.yaml');
+  const out = join(parent, 'titled');
+  writeFileSync(scenario, 'scenario: login with Made-Up-9000\nsystem: mutex-ledger\nworkload: {operations: 9}\n');
+  addSecretVariables({ API_TOKEN: 'Made-Up-9000' });
+  await runCli(['run', scenario, '--sim', '--out', out]);
+  resetSecrets();
+  expect(readdirSync(out)).toEqual(['login-with-seed-1']);
 });

@@ -10,6 +10,7 @@ import { withClientCommand } from '../../../scenario/overrides.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { formatScenarioYaml } from '../../../scenario/yaml/writer.js';
 import { pluralize } from '../../../support/pluralize.js';
+import { maskSecrets } from '../../../support/redact.js';
 import { slugify } from '../../../support/slug.js';
 import { writeNewFile } from '../../../support/write-new-file.js';
 import { programOf } from '../../courses/program/section.js';
@@ -45,7 +46,7 @@ export function formatShrunkScenario(
 
 /** Writes a shrunk scenario to `folder` and returns its path. */
 export function writeShrunkScenario(shrunk: ShrunkScenario, source: Scenario, folder: string): string {
-  const name = `${slug(source.name)}-${slugOfFinding(shrunk.rule)}-seed-${source.seed}`;
+  const name = `${slug(maskSecrets(source.name))}-${slugOfFinding(shrunk.rule)}-seed-${source.seed}`;
   const document = { ...shrunk.document, system: systemReference(source.definition, folder) };
   return writeNewFile(folder, name, '.yaml', formatShrunkScenario({ ...shrunk, document }, source));
 }
