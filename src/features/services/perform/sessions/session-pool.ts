@@ -97,7 +97,7 @@ export function createSessionPool() {
   }
 
   function start(scenario: Scenario, { host, onNotice }: MemberSessionOptions): Session {
-    if (whyStopped !== undefined) onNotice?.(`Note: the members start again, because ${whyStopped}.`);
+    if (whyStopped !== undefined) onNotice?.(`Note: the members start again: ${whyStopped}.`);
     whyStopped = undefined;
     return openSession(scenario, { host, snapshots: allowTestedSnapshots(scenario, host) }, givenLimits);
   }
