@@ -80,8 +80,8 @@ describe.each(COLUMNS)('%s with the defaults of %s', (name, _, document) => {
 
   for (const model of system.spec.checks.includes('serializability') && name in MAELSTROM_SYSTEMS ? WEAK_MODELS : [])
     test(`a node that stores nothing does not pass ${model}`, () => {
-      // With one node, no request can arrive between a write and the loss of it.
-      const overrides = { nodes: { count: 1 }, config: { consistencyModels: [model] } };
+      // With one node, no request can arrive between a write and the loss of it. A pass needs concurrent transactions.
+      const overrides = { nodes: { count: 1 }, workload: { clients: 5 }, config: { consistencyModels: [model] } };
       expect(verdictsOf(() => (request) => request.execute(), overrides)).toEqual(SEEDS.map(() => 'pass'));
       expect(verdictsOf(storesNothing, overrides)).not.toContain('pass');
     });
