@@ -87,7 +87,7 @@ export function explainMismatch(
     const value = readBodyField({ ...translated, ...fields }, name);
     const isMetInTranslation = matchesValueRule(rule, readBodyField(translated ?? {}, name));
     if (differsOnlyInType(rule, value) && !isMetInTranslation)
-      return `The types differ: ${name} is ${JSON.stringify(value)}`;
+      return `The types differ: ${name} is ${value === null ? 'null' : `a ${typeof value}`}`;
   }
   // Only an error has a code.
   const missing = listExpectedFields(allowed).find(
