@@ -1,7 +1,7 @@
 import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
 import { runInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { withMutant } from '../../../src/scenario/overrides.js';
-import { parseScenario } from '../../../src/scenario/parse.js';
+import { parseScenario, parseScenarios } from '../../../src/scenario/parse.js';
 import { readRepositoryFile, repositoryFiles } from '../../../tools/lint/source-files.js';
 import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
 
@@ -21,9 +21,11 @@ test('the documentation contains scenarios', () => {
 });
 
 test.each(blocks)('the scenario at $where meets its expectation', ({ file, text, where }) => {
-  const { asExpected, verdict, unmet } = runInSimulation(parseScenario(text, where, SCENARIO_CONTEXT));
-  expect({ asExpected, because: verdict.because, unmet }).toMatchObject({ asExpected: true, unmet: [] });
-  if (file.startsWith('specs/')) expect(verdict.verdict).toBe('pass');
+  for (const scenario of parseScenarios(text, where, SCENARIO_CONTEXT)) {
+    const { asExpected, verdict, unmet } = runInSimulation(scenario);
+    expect({ asExpected, because: verdict.because, unmet }).toMatchObject({ asExpected: true, unmet: [] });
+    if (file.startsWith('specs/')) expect(verdict.verdict).toBe('pass');
+  }
 });
 
 const CHECKS_PAGE = 'docs/checks.md';
