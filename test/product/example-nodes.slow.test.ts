@@ -138,7 +138,7 @@ const EXAMPLES: Example[] = [
 const THROWING: [string, Pick<Example, 'system' | 'language' | 'line' | 'buggyLine'>][] = [
   [
     'a handler',
-    { system: 'branch-bank', language: 'python', line: "case 'init':", buggyLine: "case 'init' if 1 // 0:" },
+    { system: 'branch-bank', language: 'python', line: "kind == 'init':", buggyLine: "kind == 'init' and 1 // 0:" },
   ],
   [
     'a timer',

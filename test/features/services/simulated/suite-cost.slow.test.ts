@@ -27,6 +27,7 @@ async function conformWith(system: string, ...flags: string[]) {
   function noteWork(message: unknown): void {
     const event = message as WorkEvent;
     const entry = 'stage' in event ? event.stage : event.started === 'n1' ? 'start' : undefined;
+    if (entry === 'other') return;
     if (entry === 'start' || (entry !== undefined && entry !== work.at(-1))) work.push(entry);
   }
   subscribe(WORK_CHANNEL, noteWork);
