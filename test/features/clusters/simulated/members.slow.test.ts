@@ -138,7 +138,7 @@ testNatively("neither a history nor a job can change a member's command", async 
   expect(admitJobs([describeJob({ ...openScenario(plain.scenario), generator })], plain)).toEqual([
     { refusal: expect.stringContaining('changes config.flags') },
   ]);
-  expect(admit(writeProject({}))).toMatchObject([{ scenario: { members: { nodes: ['n0'] } } }]);
+  expect(admit(writeProject({}))).toMatchObject([{ scenario: { plans: { members: { nodes: ['n0'] } } } }]);
 });
 
 testNatively('a search generates a fault that only the simulator has', async () => {
