@@ -27,7 +27,9 @@ test('the package contains no tests, benchmarks or build products of tests, and 
   const files = readdirSync(installed, { recursive: true, encoding: 'utf8' }).filter(
     (file) => !file.startsWith('examples/templates/'),
   );
-  expect(files.filter((file) => /\.(test|spec|fixture)\.|^(dist\/)?bench(\/|$)|go\/mutex-ledger$/.test(file))).toEqual([]);
+  expect(files.filter((file) => /\.(test|spec|fixture)\.|^(dist\/)?bench(\/|$)|go\/mutex-ledger$/.test(file))).toEqual(
+    [],
+  );
   expect(files).toEqual(
     expect.arrayContaining(['README.md', 'LICENSE', 'specs/logs.md', 'examples/mutex-ledger/python/node.py']),
   );

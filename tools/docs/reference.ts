@@ -38,7 +38,7 @@ const PAGES: Readonly<Record<string, () => string[] | Promise<string[]>>> = {
  * `generated`, `digest` and `recorded` stay in the manual, because they decide whether the faults of a file that a user edits must fire.
  */
 const TOOL_WRITTEN_KEYS = {
-  scenario: ['revision', 'trials', 'program',  'kept.rule', 'kept.idle'],
+  scenario: ['revision', 'trials', 'program', 'kept.rule', 'kept.idle'],
   fault: ['stream'],
 };
 

@@ -294,7 +294,7 @@ export function systemFileSchema(registries: Registries, generator: GrammarSchem
     ),
     finalRead: {
       description:
-        'The operations that read the state of every node at the end, until all nodes agree and all "eventually" rules hold. They get no generated arguments. A single operation whose only argument is "key" reads each key that the clients used.',
+        'The operations that read the state of every node at the end, until all nodes agree and all "eventually" rules are met. They get no generated arguments. A single operation whose only argument is "key" reads each key that the clients used.',
       anyOf: [{ type: 'string' }, listSchema({ type: 'string' })],
     },
     messages: {
