@@ -18,7 +18,7 @@ export interface Judgment {
 
 export const JUDGMENTS = {
   compensated: {
-    rule: 'A call to a route that no serial run uses may undo a surplus call to the same stub, if it names that call and its amounts',
+    rule: 'A surplus call to a stub is accepted if another call to that stub undoes it. That call must use a route that no serial run uses, identify the surplus call, and state no different amount',
     spares: 'The loser of a race refunds its charge',
     hides: 'An alert about the charge, sent to the same stub',
     note: 'a call on the named route was assumed to undo a surplus call, as a refund does (if it does not, the surplus call is a bug)',
@@ -102,18 +102,18 @@ export const JUDGMENTS = {
     note: 'a fault or a timeout left a request half done, and only sending it again completed it',
   },
   'attempt-trace': {
-    rule: 'A failed request may leave a current time or an expiring count, if a retry still does all of the work. The request must also write something else',
+    rule: 'A failed request may leave a current time or an expiring count, if a retry still does all of the work. This does not apply to a request that normally writes only such values',
     spares: 'A last-seen time, or a rate limiter',
     hides: 'Paid credits in a key that expires',
     note: 'an attempt that failed left a time or an expiring count there, and a further attempt did all of the work (compare.strict: true fails that)',
   },
   visit: {
-    rule: 'A record of only who called, from where and when is not compared, if the request also writes something else',
+    rule: 'A record of only who called, from where and when is not compared, if some update writes it along with other data',
     spares: 'A log of addresses that is saved every few seconds',
     hides: 'A lost record of consent',
   },
   'lost-trace': {
-    rule: 'A request may succeed although its write of an expiring count was lost',
+    rule: 'A request may succeed although its write of an expiring count was lost, unless it normally writes only such values',
     spares: 'A rate limiter that fails open',
     hides: 'Lost credits in a key that expires',
     note: 'a request succeeded although it could not write an expiring count there (compare.strict: true fails that)',
