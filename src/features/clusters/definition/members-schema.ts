@@ -29,7 +29,12 @@ const PRINT_FORMS = [
   recordSchema(
     {
       pattern: PRINT_PATTERN,
-      fields: { description: 'Fields that every such event has.', type: 'object', examples: ['{type: REQUEST}'] },
+      fields: {
+        description:
+          'Fields that every such event has. `{name}`, `{index}` and `{number}` stand for the member that prints.',
+        type: 'object',
+        examples: ['{type: REQUEST}'],
+      },
     },
     ['pattern'],
   ),

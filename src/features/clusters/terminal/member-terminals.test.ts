@@ -44,6 +44,12 @@ describe('prints', () => {
     ['colours and returns', { a: '^in$' }, ['\x1b[3', '1min\x1b[0m\r', '\n10%\rin\n'], ['"a"', '"a"']],
     ['a pending prompt', { a: '^in$' }, ['Cmd: ', 'in\n', 'Cmd: in\n', '> > in\n'], ['"a"', '"a"', '"a"']],
     ['its own name', { a: '^{name} {index} {number}$', b: '\\{name}' }, ['n2 1 2\nn1 0 1\n{name}\n'], ['"a"', '"b"']],
+    [
+      'its own name in fields',
+      { a: { pattern: 'in', fields: { p: '{name}', q: '{number}', r: [{ s: 'node-{index}' }], t: '{other}' } } },
+      ['in\n'],
+      ['"a","p":"n1","q":1,"r":[{"s":"node-0"}],"t":"{other}"'],
+    ],
     ['a line in parts', { a: '^in$' }, ['not ', 'in\n'], []],
     ['a word within another', { a: 'locked', b: 'unlocked' }, ['unlocked\n'], ['"b"']],
     ['two kinds in one line', { a: 'second', b: 'first' }, ['first second\n'], ['"b"', '"a"']],

@@ -56,7 +56,7 @@ export function createPrintMatcher(prints: PrintsSection | undefined, section: s
       return [{ text: '', problem }, ...matchBatch(lines, member)];
     }
     for (const { matcher } of found) used.add(matcher);
-    return found.map((one) => ({ text: formatEvent(one) }));
+    return found.map((one) => ({ text: formatEvent(one, member) }));
   }
 
   function keepSample({ text }: TerminalLine): void {
@@ -84,11 +84,24 @@ export function createPrintMatcher(prints: PrintsSection | undefined, section: s
 }
 
 /** A program may print the same line for its own message as for another's, so a pattern can name the member that prints. */
-function compileFor({ name, index }: Printer, { pattern, byMember }: Matcher): RegExp {
-  return getOrCreate(byMember, name, () => {
-    const values: Record<string, string> = { '{name}': name, '{index}': `${index}`, '{number}': `${index + 1}` };
-    return compilePrintPattern(pattern.replace(/\\.|\{[a-z]+\}/g, (token) => values[token] ?? token));
-  });
+function compileFor(member: Printer, { pattern, byMember }: Matcher): RegExp {
+  return getOrCreate(byMember, member.name, () => compilePrintPattern(fillText(pattern, member)));
+}
+
+function placeholdersOf({ name, index }: Printer): ReadonlyMap<string, string | number> {
+  return new Map(Object.entries({ '{name}': name, '{index}': index, '{number}': index + 1 }));
+}
+
+function fillText(text: string, member: Printer): string {
+  const values = placeholdersOf(member);
+  return text.replace(/\\.|\{[a-z]+\}/g, (token) => String(values.get(token) ?? token));
+}
+
+/** Returns JSON. A field that is only `{index}` or `{number}` becomes a number, as a group with those digits would. */
+function formatField(field: unknown, member: Printer): string {
+  return JSON.stringify(field, (_key, value) =>
+    typeof value === 'string' ? (placeholdersOf(member).get(value) ?? fillText(value, member)) : value,
+  );
 }
 
 /** Counts from the end of the line, because the texts of one line differ in their prompts. */
@@ -109,8 +122,10 @@ function isFragmentOf(match: RegExpExecArray, other: RegExpExecArray): boolean {
   );
 }
 
-function formatEvent({ matcher: { kind, fields }, match }: Found): string {
-  const values = new Map(Object.entries({ kind, ...fields }).map(([name, value]) => [name, JSON.stringify(value)]));
+function formatEvent({ matcher: { kind, fields }, match }: Found, member: Printer): string {
+  const values = new Map(
+    Object.entries({ kind, ...fields }).map(([name, value]) => [name, formatField(value, member)]),
+  );
   for (const [name, text] of Object.entries(match.groups ?? {}))
     if (text !== undefined) values.set(name, formatGroup(name, text));
   return `{${[...values].map(([name, json]) => `${JSON.stringify(name)}:${json}`).join(',')}}`;
