@@ -14,6 +14,11 @@ import { mutualExclusion } from './checker.js';
 const lines = (member: string, from: number, kinds: string): MemberReport[] =>
   kinds.split(' ').map((kind, i) => [from + 10 * i, member, kind, {}, 0]);
 
+const paused = (member: string, from: number, to: number): MemberReport[] => [
+  [from, '', 'raw', { v: 'fault', k: 'begin', fault: 1, body: { name: 'pause', options: { nodes: [member] } } }],
+  [to, '', 'raw', { v: 'fault', k: 'end', fault: 1 }],
+];
+
 const REQUESTS = { mutualExclusion: { request: 'request', enter: 'enter', leave: 'leave' } };
 const LOCKS = { mutualExclusion: { enter: 'enter', leave: 'leave', key: 'lock' } };
 const SETTLED: MemberReport = [20_000, '', 'settled'];
@@ -141,6 +146,28 @@ testMemberCases(mutualExclusion, 'printed', [
     ),
     /^unknown n2 waited for the lock/,
     LOCKS,
+  ],
+
+  // An injected pause
+  [
+    'a pause that stretches a section is no wait for the lock',
+    inTimeOrder(served('n1', 100, 100, 1650), paused('n1', 101, 1601), served('n2', 90, 1100, 1150)),
+    /^fail physical-overlap/,
+  ],
+  [
+    'nor is the time for which a rival was refused by a paused holder',
+    inTimeOrder(served('n1', 100, 100, 1650), paused('n1', 140, 1640), served('n2', 150, 1150, 1200)),
+    /^fail physical-overlap/,
+  ],
+  [
+    'a member may have waited for a paused holder',
+    inTimeOrder(printed('n1', 100, 1650), paused('n1', 101, 1601), printed('n2', 200, 1700)),
+    /^unknown .*n2 seems to have waited for its turn/,
+  ],
+  [
+    'a holder may have been paused between its release and its line',
+    inTimeOrder(served('n1', 100, 100, 1700), paused('n1', 195, 1695), served('n2', 101, 200, 300)),
+    /^unknown n2 waited for the lock/,
   ],
 
   // Repeated and missing lines

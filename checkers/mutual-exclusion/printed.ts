@@ -1,3 +1,4 @@
+import { findFaultKind } from '../../src/history/fault-kinds.js';
 import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { readNamedField } from '../../src/history/rename.js';
@@ -7,7 +8,9 @@ import { rowsOfKind } from '../analysis/event-index.js';
 import type { MemberEvent } from '../analysis/member-events.js';
 import { isPrintedEvent, memberEvidenceOf } from '../analysis/member-order.js';
 import { requestsByServerOf } from '../analysis/node-answers.js';
+import { oncePerHistory } from '../analysis/once-per-history.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
+import { faultInstancesOf } from '../core/exercise/faults.js';
 import type { FindingsBuilder } from '../core/findings.js';
 import type { CriticalSection } from './sections.js';
 
@@ -105,6 +108,32 @@ const MIN_WORK = 5e6;
 const MIN_TURN_SHARE = 0.3;
 const MIN_STRETCH = 1.1;
 
+/** The injected pauses, in the order in which they began. */
+const pausesOf = oncePerHistory((history) =>
+  faultInstancesOf(history).filter(({ kind }) => findFaultKind(kind)?.stops === 'pause'),
+);
+
+/**
+ * Returns the ns between two events during which none of these members was paused. An injected pause is neither work nor a wait for the
+ * lock, so it explains no overlap.
+ */
+function measureUnpaused(history: History, members: readonly string[], from: number, to: number): number {
+  const { time } = history;
+  let unpaused = time[to] - time[from];
+  let countedUntil = from;
+  for (const { options, begin, end } of pausesOf(history)) {
+    const [start, stop] = [Math.max(begin, countedUntil), Math.min(end, to)];
+    if (start >= stop || !members.some((member) => [options.nodes].flat().includes(member))) continue;
+    unpaused -= time[stop] - time[start];
+    countedUntil = stop;
+  }
+  return unpaused;
+}
+
+function measureSection(history: History, { node, entered, left }: CriticalSection): number {
+  return measureUnpaused(history, [node], entered!, left!);
+}
+
 /**
  * If the line for entering is printed before the wait for the lock, sections overlap although the members take turns. They then
  * leave well apart, and those that had to wait last longer than all others. Without a lock, neither is so.
@@ -117,7 +146,7 @@ export function whyEnterMayBeEarly(
   const { time } = history;
   const closed = sections.filter(({ entered, left }) => left !== undefined && isPrintedEvent(history, entered!));
   const leaves = closed.map(({ left }) => left!).sort((a, b) => a - b);
-  const lengthOf = ({ entered, left }: CriticalSection) => time[left!] - time[entered!];
+  const lengthOf = (section: CriticalSection) => measureSection(history, section);
   const unhindered = closed.filter(({ entered, left }) => leaves[firstAbove(leaves, entered!)] === left);
   const lengths = unhindered.map(lengthOf).sort((a, b) => a - b);
   const pairs = overlaps
@@ -140,37 +169,44 @@ export function whyLeaveMayBeLate(
   overlaps: readonly SectionOverlap[],
 ): string | undefined {
   const { time } = history;
-  const waits = measureWaits(history, sections);
+  const waitStarts = findWaitStarts(history, sections);
   const closed = sections.filter(({ left }) => isPrintedEvent(history, left!));
-  const shortest = closed.reduce((min, { entered, left }) => Math.min(min, time[left!] - time[entered!]), Infinity);
+  const shortest = closed.reduce((min, section) => Math.min(min, measureSection(history, section)), Infinity);
   const headStart = Math.max(MIN_WORK, MIN_TURN_SHARE * shortest);
-  if (overlaps.some(({ first, second }) => time[second.entered!] - time[first.entered!] < headStart)) return undefined;
+  const leadOf = ({ first, second }: SectionOverlap) =>
+    measureUnpaused(history, [first.node], first.entered!, second.entered!);
+  if (overlaps.some((overlap) => leadOf(overlap) < headStart)) return undefined;
   // A section without a line for leaving is not among `overlaps`, but its line for entering still shows a rival's lead.
   const enters = rowsOfKind(history, 'node', history.header.spec.mutualExclusion!.enter);
   const isTooSoon = (row: number, i: number) =>
     history.process[row] !== history.process[enters[i - 1]] && time[row] - time[enters[i - 1]] < headStart;
   // That holds only for a single lock, and only if a section has one such line.
-  if (enters.length < 2 * waits.size && sections.every(({ lock }) => lock === '') && enters.some(isTooSoon))
+  if (enters.length < 2 * waitStarts.size && sections.every(({ lock }) => lock === '') && enters.some(isTooSoon))
     return undefined;
-  const unhindered = [...waits.values()].reduce((a, b) => Math.min(a, b));
-  const delayed = overlaps.filter(({ second }) => waits.get(second)! > MIN_STRETCH * unhindered + MIN_WORK);
+  const waitOf = (section: CriticalSection, holder = section.node) =>
+    measureUnpaused(history, [section.node, holder], waitStarts.get(section)!, section.entered!);
+  const unhindered = [...waitStarts.keys()].reduce((min, section) => Math.min(min, waitOf(section)), Infinity);
+  // A paused holder releases nothing, so a member that got in during its pause has not waited for a release in that time.
+  const delayed = overlaps.filter(
+    ({ first, second }) => waitOf(second, first.node) > MIN_STRETCH * unhindered + MIN_WORK,
+  );
   if (2 * delayed.length < overlaps.length) return undefined;
   const [{ first, second }] = delayed;
   return `${second.node} waited for the lock, and entered shortly before ${first.node} printed that it left (event ${second.entered}). Either the lock is released too early, or the pattern for "${history.header.spec.mutualExclusion!.leave}" is too late: match a line that is printed before the release`;
 }
 
 /** Without a line for the request, a wait begins with the client's request or the member's previous section. */
-function measureWaits(history: History, sections: readonly CriticalSection[]): Map<CriticalSection, number> {
+function findWaitStarts(history: History, sections: readonly CriticalSection[]): Map<CriticalSection, number> {
   const { invoke } = clientOperationsOf(history);
-  const waits = new Map<CriticalSection, number>();
+  const starts = new Map<CriticalSection, number>();
   for (const [node, own] of groupByKey(sections, ({ node }) => node)) {
     const requests = (requestsByServerOf(history).get(node) ?? []).map((i) => invoke[i]);
     for (const [i, section] of own.entries()) {
       const { entered, requested } = section;
       if (entered === undefined) continue;
       const start = requested ?? Math.max(requests[firstAbove(requests, entered) - 1] ?? 0, own[i - 1]?.left ?? 0);
-      waits.set(section, history.time[entered] - history.time[start]);
+      starts.set(section, start);
     }
   }
-  return waits;
+  return starts;
 }
