@@ -52,6 +52,14 @@ export const askedMembersOf = oncePerHistory((history): ReadonlyMap<number, stri
   return new Map(Array.from(repliesOf(history), ([event, reply]) => [event, nameServer(reply)]));
 });
 
+/** Returns the member that answered an operation in place of the one at which it was aimed, because a broker chose it. May be UNKNOWN_MEMBER. */
+export function findBrokerChoice(history: History, invoke: number): string | undefined {
+  const reply = repliesOf(history).get(invoke);
+  if (reply === undefined || typeof askedAt(history, reply) !== 'object') return undefined;
+  const member = askedMembersOf(history).get(invoke);
+  return member === nodeAt(history, reply) ? undefined : member;
+}
+
 /** Returns the node that a report names for the operation of an invoke event, if the history has one. */
 export function askedNodeOf(history: History, invoke: number): unknown {
   return askedMembersOf(history).get(invoke) ?? history.body(invoke).at;

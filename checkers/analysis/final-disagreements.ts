@@ -6,6 +6,7 @@ import { toCheckFields } from '../../src/history/rename.js';
 import { isSetValue, withSortedElements } from '../../src/history/sets.js';
 import { getOrCreate, groupByKey } from '../../src/support/collections.js';
 import { formatDifference } from '../more/invariants/values.js';
+import { askedNodeOf } from './asked-members.js';
 import { finalReadsOf } from './final-reads.js';
 import { runMilestonesOf } from './incarnations.js';
 import { oncePerHistory } from './once-per-history.js';
@@ -42,7 +43,8 @@ export const finalDisagreementsOf = oncePerHistory((history) => {
       !isInterpreted(history, meaningOf(header.spec, String(args(i).do))),
   );
   found.uninterpreted = last.length;
-  const addressedRequestOf = (i: number) => canonicalJson(args(i));
+  const serverOf = (i: number) => String(askedNodeOf(history, invoke[i]));
+  const addressedRequestOf = (i: number) => canonicalJson([args(i), serverOf(i)]);
   let rounds: ReadonlyMap<string, number[]> | undefined;
   const isUnchanged = (read: number) => {
     rounds ??= groupByKey([...invoke.keys()].filter(isHarness), addressedRequestOf);
@@ -53,12 +55,12 @@ export const finalDisagreementsOf = oncePerHistory((history) => {
     const firstReplicaOf = (read: number) =>
       reads.find((i) => areReplicas(header, String(args(i).at), String(args(read).at)))!;
     const pairs = reads.map((read) => [firstReplicaOf(read), read]).filter(([first, read]) => first !== read);
-    found.compared += pairs.length;
+    found.compared += pairs.filter(([first, read]) => serverOf(first) !== serverOf(read)).length;
     const pair = pairs.find(([first, read]) => !haveSameResult(first, read));
     if (pair === undefined) continue;
     const own = clientOperationsOf(inOwnWords(history));
     const [x, y] = formatDifference(own.result(pair[0]), own.result(pair[1]));
-    const [a, b] = pair.map((i) => ({ node: String(args(i).at), row: end[i] }));
+    const [a, b] = pair.map((i) => ({ node: serverOf(i), row: end[i] }));
     const text = `the final "${own.args(pair[0]).do}" returned ${x} at ${a.node}, but ${y} at ${b.node}`;
     found.disagreements.push({ text, reads: [a, b], isLasting: pair.every(isUnchanged) });
   }

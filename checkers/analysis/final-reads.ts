@@ -3,6 +3,7 @@ import type { History } from '../../src/history/history.js';
 import { WHY_TIMEOUT } from '../../src/history/recorded-why.js';
 import { createSupersededReadTest } from '../../src/history/superseded-reads.js';
 import { traitsOf } from '../../src/history/traits.js';
+import { findBrokerChoice } from './asked-members.js';
 import { runMilestonesOf } from './incarnations.js';
 import { oncePerHistory } from './once-per-history.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from './operations.js';
@@ -75,7 +76,7 @@ export const finalReadsOf = oncePerHistory((history) => {
     // A read that only confirms a dump may time out in a correct system.
     if (typeof node !== 'string' || (isLinearizable && dumps.size > 0)) continue;
     const isSystemsOwn = !traitsOf(spec).hasStandardFinalRead || (requestType !== 'dump' && requestType !== 'outcome');
-    if (isRepeatedAfterTimeout(history, i)) continue;
+    if (isRepeated(history, i)) continue;
     final.operations.push(i);
     const before = dumps.get(node);
     const isNextPage = before !== undefined && before.rows.length > 0 && !before.isComplete;
@@ -101,11 +102,13 @@ export const finalReadsOf = oncePerHistory((history) => {
   return final;
 });
 
-/** A patient harness repeats a request that has timed out, and only the last attempt counts. */
-function isRepeatedAfterTimeout(history: History, operation: number): boolean {
-  const { count, end, args } = clientOperationsOf(history);
-  if (history.header.patience === undefined || operation + 1 === count || end[operation] < 0) return false;
-  return history.why(end[operation]) === WHY_TIMEOUT && isDeepStrictEqual(args(operation), args(operation + 1));
+/** The harness repeats a request that a broker has passed to another node, and with patience one that has timed out. The last attempt counts. */
+function isRepeated(history: History, operation: number): boolean {
+  const { count, invoke, end, args } = clientOperationsOf(history);
+  if (operation + 1 === count || end[operation] < 0) return false;
+  const hasTimedOut = history.header.patience !== undefined && history.why(end[operation]) === WHY_TIMEOUT;
+  const wasDiverted = findBrokerChoice(history, invoke[operation]) !== undefined;
+  return (hasTimedOut || wasDiverted) && isDeepStrictEqual(args(operation), args(operation + 1));
 }
 
 /** Returns true if a run reached its end, or was aborted, without having settled. Its final balances may lag. */

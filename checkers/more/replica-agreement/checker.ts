@@ -1,7 +1,9 @@
 import { formatAccount } from '../../../src/history/account-names.js';
 import type { History } from '../../../src/history/history.js';
+import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
 import { pluralize } from '../../../src/support/pluralize.js';
+import { askedNodeOf, findBrokerChoice, UNKNOWN_MEMBER } from '../../analysis/asked-members.js';
 import { finalDisagreementsOf } from '../../analysis/final-disagreements.js';
 import { type FinalDump, finalReadsOf, hasEndedUnsettled } from '../../analysis/final-reads.js';
 import { formatIncarnation, liveNodesOf, nodeAt, runMilestonesOf } from '../../analysis/incarnations.js';
@@ -48,6 +50,7 @@ function check(history: History): Findings {
     spec.writeSets === undefined
   ) {
     const findings = createFindings(history);
+    requireEachReplica(findings, 'final-reads');
     return findings.done({ comparisons: checkFinalReads(findings) + checkForks(findings).comparisons });
   }
   if (spec.transit !== undefined || (spec.observation !== 'chain' && spec.writeSets === undefined)) {
@@ -260,6 +263,24 @@ function checkFinalBalances(
   }
 }
 
+/** A replica counts as read only if it has answered. A broker may have passed its read to another one. */
+function requireEachReplica({ history, unjudged }: FindingsBuilder, rule: 'final-reads' | 'final-balances'): void {
+  const { invoke, ending, args } = clientOperationsOf(history);
+  const live = liveNodesOf(history);
+  const reads = finalReadsOf(history).operations.filter((i) => ending[i] === ENDED_OK);
+  for (const same of groupByKey(reads, (i) => canonicalJson({ ...args(i), at: null })).values()) {
+    const servers = new Set(same.map((i) => askedNodeOf(history, invoke[i])));
+    const diverted = same.filter((i) => findBrokerChoice(history, invoke[i]) !== undefined);
+    const unread = live.filter((node) => !servers.has(node) && diverted.some((i) => args(i).at === node));
+    if (unread.length === 0 || live.length < 2) continue;
+    const why = servers.has(UNKNOWN_MEMBER)
+      ? 'the history does not show which member answered each final read. That needs a queue group and --sim'
+      : `the broker passed no final read to ${unread.join(', ')}. Every replica must subscribe to its subject`;
+    unjudged(rule, 'incomplete-history', why);
+    return;
+  }
+}
+
 /** Compares the final reads that no other check knows, and returns how many pairs it compared. */
 function checkFinalReads({ history, violation, unjudged, qualify }: FindingsBuilder): number {
   const { compared, disagreements } = finalDisagreementsOf(history);
@@ -289,6 +310,7 @@ function checkBankConvergence(history: History): Findings {
     findings.unjudged('final-balances', ...reason);
     return findings.done({ comparisons: blocks });
   }
+  requireEachReplica(findings, 'final-balances');
   const contacted = new Set(finalReads.map(({ invoke }) => history.body(invoke).at));
   const unread = liveNodesOf(history).filter((node) => !contacted.has(node));
   if (unread.length > 0)

@@ -26,6 +26,8 @@ export interface Participants {
   /** Returns whether clients must delay their next requests. */
   holdsRequests(): boolean;
   onCompletion(operation: string, completion: OperationCompletion): void;
+  /** Returns the nodes that were seen to answer a request through a broker since the last call. A broker ignores a request's `at`. */
+  takeResponders(): string[];
   /** Called before a message of a node is recorded, so that the events that led to it can come first. */
   beforePublication(): void;
   onRecorded(event: NewEvent): void;
@@ -87,6 +89,7 @@ export const superviseNodes: Supervise = ({ header, host, scenario }, parts) => 
   work: NO_HIDDEN_WORK,
   holdsRequests: () => false,
   onCompletion() {},
+  takeResponders: () => [],
   beforePublication() {},
   onRecorded() {},
   planGiven: () => ({

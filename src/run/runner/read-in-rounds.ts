@@ -29,10 +29,13 @@ export interface RoundReader {
   pauseAfterRound(standstill: number): number | undefined;
 }
 
+/** For each node. A queue group that chooses at random misses a subscriber in that many attempts once in over 100,000 times. */
+const ATTEMPTS_PER_NODE = 12;
+
 /** Performs the reader's rounds, one request at a time, and then calls `onEnd`. */
 export function readInRounds(
   run: RunContext,
-  { clients }: RunComponents,
+  { clients, participants }: RunComponents,
   reader: RoundReader,
   onEnd: () => void,
 ): void {
@@ -57,10 +60,27 @@ export function readInRounds(
     });
   }
 
+  /** The operations and nodes for which the broker has always chosen another node. */
+  const unreachable = new Set<string>();
+
+  /** A broker may pass a request to any node, so it is repeated until the intended one has answered. Checkers use the last attempt. */
+  function readAtNode(request: RoundRequest, done: (completion?: OperationCompletion) => void, attempt = 1): void {
+    const { nodes } = run.header;
+    const target = `${request.operation} ${request.node}`;
+    participants.takeResponders();
+    read(request, (completion) => {
+      const [responder, ...others] = participants.takeResponders();
+      const wasDiverted = others.length === 0 && responder !== request.node && nodes.includes(responder!);
+      if (wasDiverted && attempt >= ATTEMPTS_PER_NODE * nodes.length) unreachable.add(target);
+      if (wasDiverted && !unreachable.has(target)) readAtNode(request, done, attempt + 1);
+      else done(completion);
+    });
+  }
+
   function continueRound(round: ReadRound, completion?: OperationCompletion): void {
     const step = round.next(completion);
     if (step.done) return endRound(step.value);
-    read(step.value, (next) => continueRound(round, next));
+    readAtNode(step.value, (next) => continueRound(round, next));
   }
 
   function endRound(hasProgress: boolean): void {

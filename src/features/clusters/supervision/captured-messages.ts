@@ -26,15 +26,23 @@ export function captureMessage(
   };
 }
 
-/** Returns a function that recognizes a member's reply to a request that the adapter has published on NATS. */
-export function createReplyCapture(): (
-  message: Pick<WireMessage, 'from' | 'nats'>,
-) => { member: string; inbox: string } | undefined {
+/** Recognizes the members' replies to the requests that the adapter has published on NATS. */
+export function createReplyCapture() {
   const inboxes = new Set<string>();
-  return ({ from, nats }) => {
-    if (nats === undefined || nats.isDelivery) return undefined;
-    if (from === ADAPTER_NAME && nats.replyTo !== undefined) inboxes.add(nats.replyTo);
-    return inboxes.has(nats.subject) ? { member: from, inbox: nats.subject } : undefined;
+  const responders = new Set<string>();
+  return {
+    capture({ from, nats }: Pick<WireMessage, 'from' | 'nats'>): { member: string; inbox: string } | undefined {
+      if (nats === undefined || nats.isDelivery) return undefined;
+      if (from === ADAPTER_NAME && nats.replyTo !== undefined) inboxes.add(nats.replyTo);
+      if (!inboxes.has(nats.subject)) return undefined;
+      responders.add(from);
+      return { member: from, inbox: nats.subject };
+    },
+    takeResponders(): string[] {
+      const taken = [...responders];
+      responders.clear();
+      return taken;
+    },
   };
 }
 

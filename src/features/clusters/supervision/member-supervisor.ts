@@ -43,6 +43,8 @@ export interface MemberSupervisor extends MemberFaults, Pick<MemberStates, 'has'
   callAdapter: AdapterCalls['call'];
   wire: WireWatch;
   firstAnswer: FirstAnswerWatch;
+  /** See Participants. */
+  takeResponders(): string[];
   hasStarted(): boolean;
   /** Returns whether a member has exited on its own. */
   hasExit(): boolean;
@@ -126,7 +128,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
   let starts = watchStart();
   const wire = createWireWatch();
   const hasNatsRequests = Object.values(plan.requests ?? {}).some(({ method }) => method === undefined);
-  const captureReply = createReplyCapture();
+  const replies = createReplyCapture();
   const tracksWork = tracksBackgroundWork(run.scenario);
   const work = createWorkTracker(now);
   const { quiet, settle, patience = settle } = run.scenario.limits;
@@ -289,6 +291,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
       states.apply(action);
     },
     firstAnswer,
+    takeResponders: replies.takeResponders,
     begin: faults.begin,
     restartAll,
     callAdapter: adapter.call,
@@ -305,7 +308,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
       if (tracksWork) work.observe(message, hasArrived);
       if (tracksWork && !hasArrived) starts.observe(message);
       if (isDrivenBySection(run.scenario) && !hasArrived) wire.observe(message);
-      const reply = hasNatsRequests && !hasArrived ? captureReply(message) : undefined;
+      const reply = hasNatsRequests && !hasArrived ? replies.capture(message) : undefined;
       if (reply !== undefined) run.record({ v: 'run', k: 'member-reply', body: JSON.stringify(reply) });
       const captured = captureMessage(run.header.spec.delivery ?? {}, message, hasArrived);
       if (captured !== undefined) host.addCapturedEvent?.(captured.member, JSON.stringify(captured.event));

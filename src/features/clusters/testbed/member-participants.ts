@@ -113,6 +113,7 @@ export function superviseMembers(
     },
     holdsRequests: members.holdsRequests,
     onCompletion: members.firstAnswer.observe,
+    takeResponders: members.takeResponders,
     beforePublication: members.beforeReply,
     // A fault that the event triggers must not act while the members' events are being read.
     onRecorded: createMemberRoleFollower(header.spec.roles, scenario.faults, (action) =>
