@@ -52,22 +52,33 @@ function causes(run: Run, first: number, second: number): boolean {
   return run.events[from]!.slice(0, position).some(({ message }) => message === first || causes(run, first, message));
 }
 
-/**
- * Returns `node:message` for each message delivered after one that depends on it (FIFO: after a later one from its
- * sender).
- */
-function lateDeliveries(run: Run, onlyFifo: boolean): string[] {
-  return run.events.flatMap((events, node) => {
-    const delivered = events.filter(({ kind }) => kind === 'deliver').map(({ message }) => message);
-    return delivered
-      .filter((message, position) =>
-        delivered.slice(0, position).some((earlier) => {
-          const isSame = run.messages[earlier]!.from === run.messages[message]!.from;
-          return onlyFifo ? isSame && earlier > message : causes(run, message, earlier);
-        }),
-      )
-      .map((message) => `${NODES[node]}:${message}`);
-  });
+/** Returns `node:message` for each message to a node that the node had not delivered when it delivered one that must follow. */
+function overtakenMessages(run: Run, onlyFifo: boolean): string[] {
+  const mustPrecede = (first: number, second: number) =>
+    onlyFifo ? run.messages[first]!.from === run.messages[second]!.from && first < second : causes(run, first, second);
+  return listDelivered(run).flatMap((delivered, node) =>
+    [...run.messages.keys()]
+      .filter((message) => run.messages[message]!.to.includes(node))
+      .filter((message) => {
+        const earlier = delivered.includes(message) ? delivered.slice(0, delivered.indexOf(message)) : delivered;
+        return earlier.some((other) => mustPrecede(message, other));
+      })
+      .map((message) => `${NODES[node]}:${message}`),
+  );
+}
+
+function listDelivered({ events }: Run): number[][] {
+  return events.map((own) => own.filter(({ kind }) => kind === 'deliver').map(({ message }) => message));
+}
+
+/** Whether a node lacks a message to it, which another node delivered before one that both have. */
+function hasGap(run: Run): boolean {
+  const lists = listDelivered(run);
+  const isSkipped = (node: number, message: number, later: number[]) =>
+    run.messages[message]!.to.includes(node) &&
+    !lists[node]!.includes(message) &&
+    later.some((other) => lists[node]!.includes(other));
+  return lists.some((_, node) => lists.some((list) => list.some((one, k) => isSkipped(node, one, list.slice(k + 1)))));
 }
 
 function permutations(messages: readonly number[]): number[][] {
@@ -79,9 +90,7 @@ function permutations(messages: readonly number[]): number[][] {
 
 /** Whether some permutation of all messages is consistent with every node's delivery order. */
 function hasTotalOrder(run: Run): boolean {
-  const delivered = run.events.map((events) =>
-    events.filter(({ kind }) => kind === 'deliver').map(({ message }) => message),
-  );
+  const delivered = listDelivered(run);
   const all = [...new Set(delivered.flat())];
   return permutations(all).some((order) =>
     delivered.every((list) => list.every((m, k) => k === 0 || order.indexOf(list[k - 1]!) < order.indexOf(m))),
@@ -95,9 +104,9 @@ function checkRun(run: Run, order: 'fifo' | 'causal' | 'total') {
     run.lines,
   );
   const { violations } = causalDelivery.check(history, {});
-  const late = violations.map(({ events }) => {
-    const row = events.at(-1)!;
-    return `${history.processes[history.process[row]!]!.participant}:${history.body(row).id}`;
+  const late = violations.map(({ steps }) => {
+    const receiver = history.processes[history.process[steps.at(-1)!.events[0]!]!]!.participant;
+    return `${receiver}:${history.body(steps[0]!.events[0]!).id}`;
   });
   return { violations, late };
 }
@@ -105,13 +114,13 @@ function checkRun(run: Run, order: 'fifo' | 'causal' | 'total') {
 const script = (minLength: number, maxLength: number) =>
   fc.array(fc.tuple(fc.nat(2), fc.nat(99), fc.nat(9)), { minLength, maxLength });
 
-test('reports exactly the deliveries that violate FIFO or causal order by definition', async () => {
+test('reports exactly the messages that are late or skipped under FIFO or causal order by definition', async () => {
   const seen = { causal: 0, fifo: 0 };
   await fc.assert(
     fc.property(script(12, 20), (choices) => {
       const run = buildRun(choices);
       for (const order of ['causal', 'fifo'] as const) {
-        const expected = lateDeliveries(run, order === 'fifo');
+        const expected = overtakenMessages(run, order === 'fifo');
         seen[order] += Number(expected.length > 0);
         expect(checkRun(run, order).late.sort()).toEqual(expected.sort());
       }
@@ -121,19 +130,40 @@ test('reports exactly the deliveries that violate FIFO or causal order by defini
   expect([seen.causal > seen.fifo, seen.fifo > 50, seen.causal < 350]).toEqual([true, true, true]);
 });
 
-test('reports a total order violation exactly when no permutation is consistent with every node', async () => {
+test('reports a total order violation exactly when a node has a gap, or no permutation suits every node', async () => {
   let violated = 0;
   await fc.assert(
     fc.property(script(12, 18), (choices) => {
       const run = buildRun(choices);
       fc.pre(new Set(run.events.flat().map(({ message }) => message)).size < 6);
-      const expected = hasTotalOrder(run);
+      const expected = hasTotalOrder(run) && !hasGap(run);
       violated += Number(!expected);
       expect(checkRun(run, 'total').violations.length === 0).toBe(expected);
     }),
     { seed: 2, numRuns: 400 },
   );
   expect(violated > 20 && violated < 380).toBe(true);
+});
+
+test('a delivery that no send explains is a violation, wherever it is added', () => {
+  fc.assert(
+    fc.property(script(12, 20), fc.nat(), fc.constantFrom(...NODES), (choices, position, node) => {
+      const run = buildRun(choices);
+      fc.pre(listDelivered(run).flat().length > 0);
+      const lines = run.lines.toSpliced(position % run.lines.length, 0, {
+        v: 'node',
+        k: 'delivered',
+        node,
+        body: '{"id":99}',
+      });
+      for (const order of ['fifo', 'causal', 'total'] as const) {
+        const countUnsent = (one: Run) =>
+          checkRun(one, order).violations.filter(({ rule }) => rule === 'unsent').length;
+        expect([countUnsent(run), countUnsent({ ...run, lines })]).toEqual([0, 1]);
+      }
+    }),
+    { seed: 3, numRuns: 50 },
+  );
 });
 
 test('causal-order decides only for a system that declares causal order', () => {
@@ -145,10 +175,7 @@ test('causal-order decides only for a system that declares causal order', () => 
 });
 
 test('a delivery without its ID leaves the order undecided, because it may be the late one', () => {
-  const text = readFileSync(
-    join(PACKAGE_ROOT, 'checkers/causal-delivery/testdata/pass-of-unknown-messages.jsonl'),
-    'utf8',
-  );
+  const text = readFileSync(join(PACKAGE_ROOT, 'checkers/causal-delivery/testdata/fail-unsent.jsonl'), 'utf8');
   const history = parseHistory(Buffer.from(text.replace('"kind":"given","tx":"t9"', '"kind":"given"')), 'no-id');
   expect(runChecker(causalDelivery, history)).toMatchObject({ verdict: 'unknown', reason: 'bad-evidence' });
 });

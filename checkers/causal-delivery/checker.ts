@@ -16,24 +16,27 @@ import {
 } from '../core/findings.js';
 import { type ApplicationDeliveries, readApplicationDeliveries } from './deliveries.js';
 import { duplicationWaiver, formatSentMessage, reportLateDelivery, sendStep } from './explain.js';
-import { checkSkippedMessages, findRequestedSends } from './members.js';
+import { findRequestedSends } from './members.js';
 import { createOvertakingTracker } from './overtaking.js';
+import { checkSkippedMessages, createTotalSuccessors } from './skipped.js';
 import { noteSilentSubscribers, whySubjectsAreUnread } from './subjects.js';
 import { checkTotalOrder } from './total-order.js';
+import { checkUnsentMessages } from './unsent.js';
 
 /**
  * Checks the order in which messages are delivered to the application: FIFO, causal or total order (Birman and Joseph
- * 1987; Schiper, Eggli and Sandoz 1989). Only delivered messages are compared, so a lost message is never mistaken for
- * a reordered one.
+ * 1987; Schiper, Eggli and Sandoz 1989). A node must also not skip a message that was sent to it, or
+ * deliver one that nobody sent.
  */
 export const causalDelivery: Checker = {
   name: 'causal-delivery',
   says: 'each node delivers messages in the order that the spec requires: FIFO, causal or total',
   rules: safetyRules({
-    fifo: 'messages from one node to another are delivered in the order they were sent',
-    causal: 'no message is delivered after a message that causally depends on it',
-    total: 'all nodes deliver messages in the same order',
+    fifo: 'messages from one node to another are delivered in the order they were sent, and none that arrives is skipped',
+    causal: 'a node delivers a message only after those to it on which that causally depends',
+    total: 'all nodes deliver messages in the same order, without gaps',
     duplicate: "no message is delivered to a node's application twice",
+    unsent: 'a node delivers only messages that some node has sent',
   }),
   needs: { compared: 'two messages to one node whose order matters' },
   check,
@@ -99,6 +102,9 @@ function checkDeliveries(history: History, areSendsLate: boolean): Findings {
           findings,
           areSendsLate ? findRequestedSends(deliveries, findings) : new Map(),
         );
+  if (delivery.order === 'total')
+    checkSkippedMessages(deliveries, 'total', createTotalSuccessors(deliveries, history), findings);
+  checkUnsentMessages(deliveries, delivery, findings);
   if (deliveries.byEvents) checkDuplicates(history, deliveries, findings);
   return findings.done({ deliveries: deliveries.count, messages: deliveries.messages, compared });
 }
@@ -216,7 +222,7 @@ function checkCausalOrder(
     const cell = incarnations[process] * width + incarnationAt(sent);
     return joined[cell] >= number[sent] ? raisedBy[cell] : -1;
   };
-  if (isCausal) checkSkippedMessages(deliveries, dependentOf, findings);
+  checkSkippedMessages(deliveries, order, dependentOf, findings);
   findings.miss(overtaking.findMissedHazard() ?? (compared === 0 ? TOO_FEW_MESSAGES : undefined));
   return compared;
 }

@@ -35,7 +35,8 @@ export function readApplicationDeliveries(history: History, spec: DeliverySpec, 
     last[message] = count++;
   }
 
-  if (deliver !== undefined) addReported(rowsOfKind(history, 'node', deliver), spec, sends, add, findings);
+  let unsent: number[] = [];
+  if (deliver !== undefined) unsent = addReported(rowsOfKind(history, 'node', deliver), spec, sends, add, findings);
   else addConsumed(spec, sends.messageOf, add, findings);
   return {
     count,
@@ -55,20 +56,23 @@ export function readApplicationDeliveries(history: History, spec: DeliverySpec, 
     messageOf: sends.messageOf,
     messages: sends.messages,
     duplicates,
+    /** The reported deliveries of messages that no node had sent. */
+    unsent,
   };
 }
 
 type Add = (message: number, row: number) => void;
 
+/** Returns the deliveries that match no earlier send. */
 function addReported(
   rows: Int32Array,
   { id = [], order }: DeliverySpec,
   { byId, identify }: ReturnType<typeof readMessages>,
   add: Add,
   findings: FindingsBuilder,
-): void {
+): number[] {
   const { history } = findings;
-  let unknown = 0;
+  const unsent: number[] = [];
   for (const row of rows) {
     const message = byId.get(identify(row));
     if (message !== undefined && message < row) add(message, row);
@@ -80,9 +84,9 @@ function addReported(
         `the delivery in event ${row} lacks a field of its ID (${id.join(', ')})`,
       );
     // A node may deliver its own message before sending it. That is not a delivery of an unknown message.
-    else if (message === undefined || history.process[message] !== history.process[row]) unknown++;
+    else if (message === undefined || history.process[message] !== history.process[row]) unsent.push(row);
   }
-  if (unknown > 0) findings.qualify(`deliveries of messages that no node sent: ${unknown}`);
+  return unsent;
 }
 
 /** Adds a delivery for each consumed message, for those nodes whose consumption order is known exactly. */

@@ -32,7 +32,6 @@ export function reportLateDelivery(
   const receiver = formatIncarnation(history, history.process[row]);
   const lateName = formatSentMessage(history, late);
   const firstName = formatSentMessage(history, first);
-  const path = isFifo ? [] : pathBetween(history, deliveries, late, first);
   if (!isFifo && memberEvidenceOf(history)?.events.get(first)?.isCaptured)
     findings.warn(
       'a message counts as sent when it reaches the socket. If it was published earlier and buffered, flush after each one',
@@ -42,13 +41,18 @@ export function reportLateDelivery(
       ? `${receiver} delivered ${firstName} before ${lateName}, which was sent first.`
       : `${receiver} delivered ${firstName} before ${lateName}, on which it causally depends.`,
     sendStep(history, late),
-    ...path.flatMap(({ sent, at }) => [
-      ...(sent === late ? [] : [sendStep(history, sent, ', which carries the dependency')]),
-      step(`${formatIncarnation(history, history.process[at])} delivers ${formatSentMessage(history, sent)}`, at),
-    ]),
+    ...(isFifo ? [] : dependencySteps(history, deliveries, late, first)),
     sendStep(history, first),
     step(`${receiver} delivers ${firstName}`, deliveries.at[earlier]),
     step(`${receiver} delivers ${lateName}`, row),
+  ]);
+}
+
+/** Returns the steps between two sends that make the second depend on the first. */
+export function dependencySteps(history: History, deliveries: ApplicationDeliveries, from: number, to: number) {
+  return pathBetween(history, deliveries, from, to).flatMap(({ sent, at }) => [
+    ...(sent === from ? [] : [sendStep(history, sent, ', which carries the dependency')]),
+    step(`${formatIncarnation(history, history.process[at])} delivers ${formatSentMessage(history, sent)}`, at),
   ]);
 }
 
@@ -83,11 +87,14 @@ export function sendStep(history: History, sent: number, note = '') {
   return step(`${sender} sends ${formatTypeAndId(history, sent)}${note}`, sent);
 }
 
-/** A message is identified by its transaction, by a single `id` field of the spec, or else by its sequence number. */
+/** A message is identified by its transaction, by the `id` fields of the spec, or else by its sequence number. */
 function formatTypeAndId(history: History, sent: number): string {
   const fields = history.header.spec.delivery?.id ?? [];
-  const id = fields.length === 1 ? readNamedField(history.body(sent), fields[0]) : undefined;
-  const name = typeof id === 'string' || typeof id === 'number' ? truncateText(String(id), 40) : history.seq[sent];
+  const values = fields.map((field) => readNamedField(history.body(sent), field));
+  const isPlain = values.length > 0 && values.every((id) => typeof id === 'string' || typeof id === 'number');
+  const id =
+    values.length === 1 ? String(values[0]) : `(${fields.map((field, i) => `${field} ${values[i]}`).join(', ')})`;
+  const name = isPlain ? truncateText(id, 40) : history.seq[sent];
   return `${history.types[history.type[sent]]} ${history.txName(history.tx[sent]) || name}`;
 }
 

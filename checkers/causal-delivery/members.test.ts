@@ -127,7 +127,7 @@ testMemberCases(causalDelivery, 'members', [
 
   // Messages that are never delivered
   ['a skipped broadcast is undecided', skipping(), /^unknown n3 delivered .*but never/, REPORTED],
-  ['so is a skipped message to that member', skipping('n3'), /^unknown n3 delivered/, REPORTED],
+  ['a skipped message to that member fails', skipping('n3'), /^fail causal$/, REPORTED],
   ['a message to another member is not skipped', skipping('n2'), /^pass$/, REPORTED],
   ['a restarted member may have delivered it before', skipping(undefined, "n3'"), /^pass$/, REPORTED],
   ['a sender need not deliver its own message', skipping(undefined, 'n1'), /^pass$/, REPORTED],
@@ -156,15 +156,15 @@ testMemberCases(causalDelivery, 'members', [
 
   // Subjects
   ['a member that did not receive a message has not subscribed', skippingOnSubject(), /^pass$/, CAPTURED, SIMULATED],
-  ['one that received and skipped it is undecided', skippingOnSubject(RECEIPT), /^unknown n3/, CAPTURED, SIMULATED],
+  ['one that received and skipped it fails', skippingOnSubject(RECEIPT), /^fail causal$/, CAPTURED, SIMULATED],
   [
     'an earlier fault may explain the skip',
     skippingOnSubject(RECEIPT, faultAt(6)),
-    /^pass a member received a message but never delivered it/,
+    /^unknown n3 .* A fault may have lost it/,
     CAPTURED,
     SIMULATED,
   ],
-  ['a later fault does not', skippingOnSubject(RECEIPT, faultAt(40)), /^unknown n3/, CAPTURED, SIMULATED],
+  ['a later fault does not', skippingOnSubject(RECEIPT, faultAt(40)), /^fail causal$/, CAPTURED, SIMULATED],
   [
     'a subscriber that reports no delivery gets a note',
     skippingOnSubject(captured(25, 'n1', 'recv', 'm2')),

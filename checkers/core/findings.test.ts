@@ -94,7 +94,6 @@ test.each([
   ],
   ['snapshot-consistency', 'unknown-precondition-lost', /^no transfer was in flight across any cut/],
   ['serializability', 'fail-long-fork', /rules out prefix, snapshot-isolation .* causal still holds$/],
-  ['causal-delivery', 'pass-of-unknown-messages', /^deliveries of messages that no node sent: 1$/],
 ])('%s gives a warning for %s', (checker, name, warning) => {
   expect(verdictFor(checker, name).coverage.warnings).toEqual([expect.stringMatching(warning)]);
 });

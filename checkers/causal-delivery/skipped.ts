@@ -1,0 +1,150 @@
+/**
+ * A process must not deliver a message without those that precede it and were sent to it too. If it delivers such a message later,
+ * the order is wrong, which the checker finds as it goes. This file finds the messages that it never delivers.
+ */
+
+import type { DeliverySpec } from '../../src/history/header.js';
+import type { History } from '../../src/history/history.js';
+import { getOrCreate } from '../../src/support/collections.js';
+import { rowsOfKind } from '../analysis/event-index.js';
+import { formatIncarnation } from '../analysis/incarnations.js';
+import { isPrintedEvent, memberEvidenceOf } from '../analysis/member-order.js';
+import { type FindingsBuilder, step } from '../core/findings.js';
+import { findUntoleratedFault } from '../core/preconditions.js';
+import type { ApplicationDeliveries } from './deliveries.js';
+import { dependencySteps, formatSentMessage, sendStep } from './explain.js';
+import { listReceipts } from './subjects.js';
+
+/** A message that a process never delivered. The other fields are events, or -1. */
+interface Omission {
+  message: number;
+  process: number;
+  /** The send of a copy to that process. A member's report of a send need not name the receiver. */
+  addressed: number;
+  arrived: number;
+}
+
+/** Returns the process's delivery of a message that must follow this send, or -1. */
+export type FindSuccessor = (process: number, sent: number) => number;
+
+export function checkSkippedMessages(
+  deliveries: ApplicationDeliveries,
+  order: DeliverySpec['order'],
+  findSuccessor: FindSuccessor,
+  findings: FindingsBuilder,
+): void {
+  // Without delivery events, whatever arrives is delivered.
+  if (!deliveries.byEvents) return;
+  const { history } = findings;
+  for (const { message, process, addressed, arrived } of listOmissions(history, deliveries)) {
+    const k = findSuccessor(process, message);
+    // A FIFO channel may lose messages.
+    if (k < 0 || (order === 'fifo' && arrived < 0 && wasDropped(history, deliveries, message, process))) continue;
+    const successor = deliveries.sent[k];
+    const isSameSender = history.process[message] === history.process[successor];
+    const rule = order === 'total' ? 'total' : isSameSender ? 'fifo' : 'causal';
+    const receiver = formatIncarnation(history, process);
+    const [skipped, delivered] = [message, successor].map((sent) => formatSentMessage(history, sent));
+    const observed = `${receiver} delivered ${delivered}, but never ${skipped}, ${RELATIONS[rule]}`;
+    const mayBeLost = arrived < 0 || mayBeUnread(history, message, deliveries.at[k]);
+    const untolerated = mayBeLost ? findUntoleratedFault(history) : undefined;
+    const doubt = findDoubt(history, message, addressed, deliveries.at[k]);
+    if (untolerated !== undefined) findings.unjudged(rule, 'precondition', untolerated.why);
+    else if (doubt !== undefined)
+      findings.unjudged(rule, 'ambiguous', `${observed} (event ${deliveries.at[k]}). ${doubt}`);
+    else
+      findings.lazyViolation(rule, () => {
+        const steps = [
+          sendStep(history, message),
+          ...(rule === 'causal' ? dependencySteps(history, deliveries, message, successor) : []),
+          sendStep(history, successor),
+          step(`${receiver} delivers ${delivered}`, deliveries.at[k]),
+          ...(arrived < 0 ? [] : [step(`${skipped} reaches ${receiver}, which never delivers it`, arrived)]),
+        ];
+        return [`${observed}.`, ...steps.sort((a, b) => a.events[0] - b.events[0])];
+      });
+  }
+}
+
+const RELATIONS = {
+  fifo: 'which was sent first',
+  causal: 'on which that causally depends',
+  total: 'which another node delivered before it',
+};
+
+/** A member's connection that breaks takes unread messages with it. */
+function mayBeUnread(history: History, message: number, row: number): boolean {
+  const isCaptured = memberEvidenceOf(history)?.events.get(message)?.isCaptured === true;
+  return isCaptured && rowsOfKind(history, 'fault', 'begin')[0] < row;
+}
+
+function findDoubt(history: History, message: number, addressed: number, delivery: number): string | undefined {
+  if (addressed < 0) return 'If that was not sent to every member, name its receiver in "to"';
+  if (isPrintedEvent(history, delivery)) return 'The member skipped it, or the pattern missed its line';
+  return mayBeUnread(history, message, delivery) ? 'A fault may have lost it on the connection' : undefined;
+}
+
+function wasDropped(history: History, { messageOf }: ApplicationDeliveries, message: number, process: number): boolean {
+  const isCopy = (row: number) => history.process[row] === process && messageOf[history.ref[row]] === message;
+  return rowsOfKind(history, 'relay', 'drop').some(isCopy);
+}
+
+function* listOmissions(history: History, { messageOf, at, last, before }: ApplicationDeliveries): Iterable<Omission> {
+  const { process, processes, participants, to, ref } = history;
+  const events = memberEvidenceOf(history)?.events;
+  const receivers = [...new Set(Array.from(at, (row) => process[row]))];
+  // A restarted process may have an earlier message from its disk, or from a peer's snapshot.
+  const starts = new Map(receivers.map((p) => [p, processes[p].life === 1 ? -1 : process.indexOf(p)]));
+  const copies = new Map<number, number[]>();
+  for (const row of rowsOfKind(history, 'relay', 'send'))
+    if (messageOf[row] >= 0) getOrCreate(copies, messageOf[row], () => []).push(row);
+  const arrivals = new Map<number, number>();
+  for (const row of rowsOfKind(history, 'relay', 'deliver'))
+    if (messageOf[ref[row]] >= 0)
+      getOrCreate(arrivals, messageOf[ref[row]] * processes.length + process[row], () => row);
+  for (const [message, sends] of copies) {
+    const delivering: number[] = [];
+    for (let k = last[message]; k >= 0; k = before[k]) delivering.push(process[at[k]]);
+    for (const p of receivers) {
+      if (p === process[message] || delivering.includes(p) || message < starts.get(p)!) continue;
+      // A node may route a message that is meant for one other node.
+      if (delivering.length <= 1 && sends.some((row) => process[row] === p)) continue;
+      // Only the broker knows who subscribes to a subject.
+      if (events?.get(message)?.isCaptured) {
+        const [arrived] = listReceipts(history, message, p);
+        if (arrived !== undefined) yield { message, process: p, addressed: message, arrived };
+        continue;
+      }
+      const addressed = sends.find((row) => participants[to[row]] === processes[p].participant) ?? -1;
+      const arrived = arrivals.get(message * processes.length + p) ?? -1;
+      if (addressed >= 0 || sends.some((row) => to[row] < 0)) yield { message, process: p, addressed, arrived };
+    }
+  }
+}
+
+/** Under total order, a message must precede whatever any process has delivered after it. */
+export function createTotalSuccessors(
+  { count, at, sent, last, before }: ApplicationDeliveries,
+  history: History,
+): FindSuccessor {
+  const processOf = (k: number) => history.process[at[k]];
+  /** For each delivery: the next one of the same process, or -1. */
+  const next = new Int32Array(count);
+  const following = new Int32Array(history.processes.length).fill(-1);
+  for (let k = count - 1; k >= 0; k--) [next[k], following[processOf(k)]] = [following[processOf(k)], k];
+  /** For each process, by another's delivery: its own delivery of the first later message that both have, or -1. */
+  const tables = new Map<number, Int32Array>();
+  function tabulate(process: number): Int32Array {
+    const own = new Int32Array(last.length).fill(-1);
+    for (let k = 0; k < count; k++) if (processOf(k) === process) own[sent[k]] = k;
+    const table = new Int32Array(count).fill(-1);
+    for (let k = count - 1; k >= 0; k--)
+      if (next[k] >= 0) table[k] = own[sent[next[k]]] >= 0 ? own[sent[next[k]]] : table[next[k]];
+    return table;
+  }
+  return (process, message) => {
+    const table = getOrCreate(tables, process, () => tabulate(process));
+    for (let k = last[message]; k >= 0; k = before[k]) if (table[k] >= 0) return table[k];
+    return -1;
+  };
+}
