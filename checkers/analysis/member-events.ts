@@ -1,5 +1,4 @@
 import type { History } from '../../src/history/history.js';
-import { parseExactJson } from '../../src/history/json/exact-json.js';
 import { createWipeCounter, readOperatorStep, type WipeCounter } from '../../src/history/operator-steps.js';
 import { rowsOfKind } from './event-index.js';
 import { oncePerHistory } from './once-per-history.js';
@@ -24,7 +23,7 @@ const MAX_POLL_GAP = 1e9;
 
 export const memberEventsOf = oncePerHistory((history: History): MemberEvent[] =>
   Array.from(rowsOfKind(history, 'run', 'member-event'), (row) => {
-    const { member, life, event, notBefore, printed, captured } = Object(parseExactJson(history.bodyText(row) || '{}'));
+    const { member, life, event, notBefore, printed, captured } = Object(history.body(row));
     const isValid = typeof member === 'string' && Number.isInteger(life) && typeof event?.kind === 'string';
     return {
       row,

@@ -1,6 +1,7 @@
 /** Parses the Paxos fields of messages and local events. Nodes may send anything, so every field is validated. */
 
 import { getOrCreate } from '../../src/support/collections.js';
+import { isJsonContainer } from '../../src/support/exact-numbers.js';
 import { truncateText } from '../../src/support/format-text.js';
 
 /** Ballots are ordered by number, then by node. */
@@ -79,7 +80,7 @@ function txOf(tx: unknown): string | null {
 /** Sorts object keys recursively, because different programs may serialize the same fields in different orders. */
 function sortKeys(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sortKeys);
-  if (typeof value !== 'object' || value === null) return value;
+  if (!isJsonContainer(value)) return value;
   return Object.fromEntries(
     Object.entries(value)
       .sort(([a], [b]) => (a < b ? -1 : 1))

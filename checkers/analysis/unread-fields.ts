@@ -1,4 +1,5 @@
 import type { History } from '../../src/history/history.js';
+import { parseExactJson } from '../../src/history/json/exact-json.js';
 import { operationMeaningOf, ownNameAt } from '../../src/history/meaning.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import type { OperationFields } from './operation-fields.js';
@@ -210,7 +211,7 @@ function meaningsAsRefusal(
     const hasOthers = (kind: string) =>
       all.some((call) => call.name === kind && call.result !== undefined && !isRefused.has(call));
     const isSelective = [...new Set(refused.map((call) => call.name))].every(hasOthers);
-    if (!(isSelective || json === 'false') || history.header.nodes.includes(JSON.parse(json))) return [];
+    if (!(isSelective || json === 'false') || history.header.nodes.includes(parseExactJson(json))) return [];
     const remedy = adviseOnRefusal(refused[0], name, json, isOkRead);
     const why = `${describeUnread(checker, 'result', { ...field, calls: refused })}. If ${name}: ${json} means that the operation had no effect, the history has no violation. ${remedy}`;
     const ends = refused.map(({ end }) => end);

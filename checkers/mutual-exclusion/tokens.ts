@@ -1,8 +1,8 @@
 import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
-import { parseExactInteger, parseExactJson } from '../../src/history/json/exact-json.js';
 import { readNamedField } from '../../src/history/rename.js';
 import { getOrCreate } from '../../src/support/collections.js';
+import { isExactNumber } from '../../src/support/exact-numbers.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { formatIncarnation, nodeAt } from '../analysis/incarnations.js';
 import { isAdapterEvent, mayBeReordered } from '../analysis/member-order.js';
@@ -29,9 +29,10 @@ interface TokenUse {
 export function tokenAt(history: History, row: number): Token | undefined {
   const field = history.header.spec.mutualExclusion!.token;
   if (field === undefined) return undefined;
-  const value = readNamedField(parseExactJson(history.bodyText(row) || '{}'), field);
+  const value = readNamedField(history.body(row), field);
   if (typeof value === 'string' && /^\d+$/.test(value)) return Number.isSafeInteger(+value) ? +value : BigInt(value);
-  return typeof value === 'number' ? value : parseExactInteger(value);
+  if (!isExactNumber(value)) return undefined;
+  return typeof value === 'object' ? Number(value) : value;
 }
 
 function readUses(history: History, kinds: readonly string[]): TokenUse[] {

@@ -41,6 +41,8 @@ export function installHost(): LinkHost {
     connected: undefined,
     disconnect: undefined,
   });
+  // The simulator can write bigints as JSON, but a program cannot.
+  replaceProperties(BigInt.prototype, { toJSON: undefined });
   // This getter replaces itself, with a new value each time. An import from node:process would call it.
   process.allowedNodeEnvironmentFlags;
   protectGlobals();

@@ -119,7 +119,7 @@ function rejectNonJson(number: number): (this: unknown, key: string, value: unkn
   return (key, value) => {
     const isUnrepresentable =
       (typeof value === 'number' && !Number.isFinite(value)) ||
-      ['bigint', 'function', 'symbol'].includes(typeof value) ||
+      ['function', 'symbol'].includes(typeof value) ||
       value instanceof Map ||
       value instanceof Set;
     if (!isUnrepresentable) return value;

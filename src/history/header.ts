@@ -55,6 +55,8 @@ export interface Header {
   workloadRevision?: number;
   /** Set by the reader of an old history, in which an adapter's exception looks like an error that it returned. */
   hasUnmarkedExceptions?: boolean;
+  /** Set by the reader of an old history, whose clients rounded the integers beyond 2^53 in their results. */
+  hasRoundedResults?: boolean;
   /** The scenario's `limits.patience`, in ns. */
   patience?: number;
   /** Set if the native simulator ran nodes: the CPU model, and the SHA-256 digests of executables, scripts and jars. */

@@ -1,7 +1,6 @@
 import { getOrCreate } from '../support/collections.js';
 import type { SystemSpec } from './header.js';
 import type { History, Kind } from './history.js';
-import { parseExactJson, unwrapLargeIntegers } from './json/exact-json.js';
 import { createTextFieldReader } from './json/text-field.js';
 import {
   inOwnWords,
@@ -315,12 +314,7 @@ function assembleView(
     );
   }
   const body = (row: number) => (isTranslated(row) ? translate(row, recorded.body(row)) : recorded.body(row));
-  const bodyText = (row: number) => {
-    if (!isTranslated(row)) return recorded.bodyText(row);
-    // Parsing a body as usual would round the integers above 2^53.
-    const text = recorded.bodyText(row) || '{}';
-    return unwrapLargeIntegers(JSON.stringify(translate(row, parseExactJson(text) as Fields)));
-  };
+  const bodyText = (row: number) => (isTranslated(row) ? JSON.stringify(body(row)) : recorded.bodyText(row));
   // A scanner asks for the bytes, the start and the length of one event in a row.
   let last = { row: -1, bytes: Buffer.alloc(0) };
   const bytesOf = (row: number) => {

@@ -6,10 +6,11 @@
  * The HTML page's script includes this module, and knows no values.
  */
 
+import { type ExactNumber, isExactNumber } from '../support/exact-numbers.js';
 import { currentMasker, maskSecrets } from '../support/redact.js';
 import { hasSeenSecrets, isSeenSecret, maskSeenSecrets, SECRET_MASK } from '../support/seen-secrets.js';
 import type { History } from './history.js';
-import { parseExactJson, unwrapLargeIntegers } from './json/exact-json.js';
+import { parseExactJson } from './json/exact-json.js';
 import { readReference } from './references.js';
 import {
   DESCRIPTIVE_FIELD,
@@ -35,7 +36,7 @@ export function maskReportText(text: string): string {
 interface Rewriter {
   /** Returns the name that applies to a field of `parent`, whose own name is `outer`. */
   nameOf(key: string, parent: Fields, outer: string): string;
-  leaf(value: string | number, name: string): unknown;
+  leaf(value: string | ExactNumber, name: string): unknown;
   key(key: string, outer: string): string;
   /** Amends the copy of an object that has changed. */
   amend?(copy: Fields, original: Fields): void;
@@ -46,7 +47,7 @@ const MAX_DEPTH = 500;
 
 /** Copies only what changes, so the result is `value` itself if nothing does. */
 function rewrite(value: unknown, name: string, rewriter: Rewriter, depth = 0): unknown {
-  if (typeof value === 'string' || typeof value === 'number') return rewriter.leaf(value, name);
+  if (typeof value === 'string' || isExactNumber(value)) return rewriter.leaf(value, name);
   if (typeof value !== 'object' || value === null || depth > MAX_DEPTH) return value;
   if (Array.isArray(value)) {
     // `tokens` may be a count, but each item of a list of that name is a token.
@@ -86,7 +87,7 @@ function createDataRewriter(maskText: (text: string) => string, onSecret?: (name
     },
     leaf(value, name) {
       // Any other number may be a fencing token or a count.
-      if (typeof value === 'number')
+      if (typeof value !== 'string')
         return isSecretField(name) && PASSWORD_FIELD.test(splitFieldName(name)) ? SECRET_MASK : value;
       if (value !== '' && isSecretField(name, value)) {
         onSecret?.(name, value);
@@ -107,7 +108,7 @@ function rewriteJson(text: string, rewriter: Rewriter): string | undefined {
   try {
     const value = parseExactJson(text);
     const rewritten = rewrite(value, '', rewriter);
-    return rewritten === value ? text : unwrapLargeIntegers(JSON.stringify(rewritten));
+    return rewritten === value ? text : JSON.stringify(rewritten);
   } catch {
     return undefined;
   }
@@ -148,7 +149,7 @@ const DOCUMENT: Rewriter = {
     return outer === 'certificate' ? outer : isData ? '' : key;
   },
   leaf(value, name) {
-    if (typeof value === 'number' || STRUCTURAL_FIELDS.has(name)) return value;
+    if (typeof value !== 'string' || STRUCTURAL_FIELDS.has(name)) return value;
     // A reason is either a category or a sentence.
     return name === 'reason' && /^[a-z-]+$/.test(value) ? value : maskReportText(value);
   },

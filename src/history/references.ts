@@ -1,5 +1,5 @@
+import { isJsonContainer } from '../support/exact-numbers.js';
 import { WHOLE_RESULT } from './event.js';
-import { parseExactInteger } from './json/exact-json.js';
 
 /**
  * A reference, `{from: book.body.id}`, stands for a value in an earlier result. Its source is an operation or the name of a step.
@@ -54,14 +54,14 @@ export function listReferences(args: object): string[] {
 /** Replaces the references that `values` has. The parts of a `{text: [...]}` are joined once its references are filled in. */
 export function replaceReferences(args: Fields, values: ReadonlyMap<string, unknown>): Fields {
   function replace(value: unknown): unknown {
-    if (typeof value !== 'object' || value === null) return value;
+    if (!isJsonContainer(value)) return value;
     if (Array.isArray(value)) return value.map(replace);
     const reference = readReference(value);
     if (reference !== undefined) return values.has(reference) ? values.get(reference) : value;
     const replaced = replaceReferences(value as Fields, values);
     const isText = Array.isArray(replaced.text) && Object.keys(value).length === 1 && listReferences(value).length > 0;
     if (!isText || listReferences(replaced).length > 0) return replaced;
-    return (replaced.text as unknown[]).map((part) => parseExactInteger(part) ?? part).join('');
+    return (replaced.text as unknown[]).join('');
   }
   return Object.fromEntries(Object.entries(args).map(([name, value]) => [name, replace(value)]));
 }
@@ -86,7 +86,7 @@ export function followReference(result: unknown, reference: string) {
 }
 
 function listFields(value: unknown): string[] {
-  return typeof value === 'object' ? Object.keys(value ?? {}).filter((key) => Object(value)[key] !== null) : [];
+  return isJsonContainer(value) ? Object.keys(value).filter((key) => Object(value)[key] !== null) : [];
 }
 
 const MAX_SHOWN_FIELDS = 12;

@@ -1,3 +1,4 @@
+import { isJsonContainer } from '../support/exact-numbers.js';
 import type { Rename } from './meaning-spec.js';
 
 /**
@@ -31,8 +32,7 @@ function compileRename(rename: Rename): CompiledRename {
   return compiled;
 }
 
-export const isFieldMap = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
+export const isFieldMap = (value: unknown): value is Fields => isJsonContainer(value) && !Array.isArray(value);
 
 /** Returns the value at a path such as `money.cents`, or undefined. */
 export function readFieldPath(value: unknown, path: string | Path): unknown {

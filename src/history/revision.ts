@@ -10,7 +10,7 @@ import { traitsOf } from './traits.js';
 type Fields = Record<string, unknown>;
 
 /** It grows by one with each release in which a scenario and seed may give another history. */
-export const REVISION = 9;
+export const REVISION = 10;
 
 /** Stands for the digest of a shrunk scenario that was written without one, and so may or may not have been edited. */
 export const UNKNOWN_DIGEST = 'unknown';
@@ -23,9 +23,11 @@ export function isFromOtherRelease({ workloadRevision }: Header): boolean {
 /** Adds the facts that the release of a stored history did not record. */
 export function migrateHeader(header: Header): Header {
   const { workloadRevision: revision = 1, scenario, spec } = header;
-  if (revision >= 6) return header;
+  if (revision >= 10) return header;
+  const rounded = header.workloadRevision === undefined ? header : { ...header, hasRoundedResults: true };
+  if (revision >= 6) return rounded;
   return {
-    ...header,
+    ...rounded,
     ...(typeof scenario === 'object' &&
       scenario !== null && { scenario: markGeneratedScenario(scenario as Fields, revision) }),
     ...(traitsOf(spec).hasAdapterErrors && { hasUnmarkedExceptions: true }),

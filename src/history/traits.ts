@@ -94,8 +94,6 @@ function conventionTraits(isMaelstrom: boolean) {
      * may forward a request under its sender's name, and clients ignore what they do not wait for.
      */
     hasStrictEnvelopes: !isMaelstrom,
-    /** Whether clients read integers of any size exactly. */
-    hasExactIntegers: isMaelstrom,
     /** Whether a partition drops messages by default. Otherwise it holds them until it heals. */
     partitionsDrop: isMaelstrom,
     /** Whether a variable delay reorders the messages of a link by default, if the system tolerates that. */

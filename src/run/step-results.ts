@@ -8,6 +8,7 @@ import type { History } from '../history/history.js';
 import { withCheckFields } from '../history/meaning-view.js';
 import { maskQuotedData } from '../history/output-masking.js';
 import type { AllowedOutcome, OperationStep } from '../scenario/scenario.js';
+import { isJsonContainer } from '../support/exact-numbers.js';
 import { joinWithAnd, truncateText } from '../support/format-text.js';
 import type { OperationCompletion } from './clients/session.js';
 import { differsOnlyInType, formatValueRule, matchesValueRule, readBodyField } from './value-rule.js';
@@ -106,7 +107,7 @@ export function formatObserved(
   const expected = listExpectedFields(allowed);
   const values = [...new Set([...Object.keys(fields), ...expected])].flatMap((name) => {
     const value = readBodyField({ ...translated, ...fields }, name);
-    if (typeof value === 'object')
+    if (value === null || isJsonContainer(value))
       return expected.includes(name) ? `${name} ${quoteRawBody(maskQuotedData(value, name))}` : [];
     return value === undefined || value === why ? [] : `${name} ${value}`;
   });

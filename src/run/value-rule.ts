@@ -1,5 +1,6 @@
 import { isFieldMap } from '../history/rename.js';
 import type { ValueRule } from '../scenario/scenario.js';
+import { isBelow, isExactNumber } from '../support/exact-numbers.js';
 import { matchesPlaceholders } from '../support/secret-placeholders.js';
 
 /** A missing value matches no rule, not even null, so that a misspelled field cannot pass. */
@@ -7,7 +8,8 @@ export function matchesValueRule(rule: ValueRule, value: unknown): boolean {
   if ('equals' in rule) return isSame(value, rule.equals);
   if ('oneOf' in rule) return rule.oneOf.some((one) => matchesValueRule(one, value));
   if ('noneOf' in rule) return value !== undefined && !rule.noneOf.some((one) => matchesValueRule(one, value));
-  if ('between' in rule) return typeof value === 'number' && value >= rule.between[0] && value <= rule.between[1];
+  if ('between' in rule)
+    return isExactNumber(value) && !isBelow(value, rule.between[0]) && !isBelow(rule.between[1], value);
   if ('items' in rule) {
     const isAsLong = Array.isArray(value) && value.length === rule.items.length;
     return isAsLong && rule.items.every((one, i) => matchesValueRule(one, value[i]));

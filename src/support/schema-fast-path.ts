@@ -1,5 +1,6 @@
 import { createRequire } from 'node:module';
 import type { Ajv, Options } from 'ajv';
+import { isJsonContainer } from './exact-numbers.js';
 import { compileUserPattern, SlowPatternError } from './user-pattern.js';
 
 const load = createRequire(import.meta.url);
@@ -67,10 +68,11 @@ const KEYWORDS: Record<string, (value: unknown, argument: never, schema: Schema,
     Array.isArray(types) ? types.some((type) => hasType(type, value)) : hasType(types, value),
   const: (value, expected) => scalarEquals(value, expected),
   enum: (value, allowed: unknown[]) => allowed.some((element) => scalarEquals(value, element)),
-  minimum: (value, min: number) => typeof value !== 'number' || value >= min,
-  maximum: (value, max: number) => typeof value !== 'number' || value <= max,
-  exclusiveMinimum: (value, min: number) => typeof value !== 'number' || value > min,
-  exclusiveMaximum: (value, max: number) => typeof value !== 'number' || value < max,
+  // A number with bounds is one that Touchstone computes with, so it must not be a bigint.
+  minimum: (value, min: number) => (typeof value === 'number' ? value >= min : typeof value !== 'bigint'),
+  maximum: (value, max: number) => (typeof value === 'number' ? value <= max : typeof value !== 'bigint'),
+  exclusiveMinimum: (value, min: number) => (typeof value === 'number' ? value > min : typeof value !== 'bigint'),
+  exclusiveMaximum: (value, max: number) => (typeof value === 'number' ? value < max : typeof value !== 'bigint'),
   maxLength: (value, max: number) => typeof value !== 'string' || [...value].length <= max,
   minLength: (value, min: number) => typeof value !== 'string' || [...value].length >= min,
   pattern: (value, pattern: string) => typeof value !== 'string' || compileUserPattern(pattern).test(value),
@@ -112,8 +114,8 @@ const KEYWORDS: Record<string, (value: unknown, argument: never, schema: Schema,
 };
 
 function hasType(type: string, value: unknown): boolean {
-  if (type === 'integer') return Number.isInteger(value);
-  if (type === 'number') return Number.isFinite(value);
+  if (type === 'integer') return Number.isInteger(value) || typeof value === 'bigint';
+  if (type === 'number') return Number.isFinite(value) || typeof value === 'bigint';
   if (type === 'string' || type === 'boolean') return typeof value === type;
   if (type === 'array') return Array.isArray(value);
   if (type === 'object') return isObject(value);
@@ -122,7 +124,7 @@ function hasType(type: string, value: unknown): boolean {
 }
 
 function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  return isJsonContainer(value) && !Array.isArray(value);
 }
 
 /** Compares two values. Throws if both are objects or arrays, which leaves deep equality to Ajv. */

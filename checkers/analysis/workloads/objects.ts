@@ -1,5 +1,4 @@
 import type { History } from '../../../src/history/history.js';
-import { unwrapLargeIntegers } from '../../../src/history/json/exact-json.js';
 import { formatToken, type ValueToken } from '../../../src/history/transactions/tokens.js';
 import {
   importedWorkloadLogOf,
@@ -39,5 +38,5 @@ function fitsKind(log: WorkloadLog, kind: WorkloadKind): boolean {
 }
 
 export function formatWorkloadValue({ tokens }: WorkloadLog, value: ValueToken): string {
-  return Number.isNaN(value) ? 'nil' : unwrapLargeIntegers(formatToken(tokens, value));
+  return Number.isNaN(value) ? 'nil' : formatToken(tokens, value);
 }

@@ -1,13 +1,15 @@
 import type { History } from '../../../src/history/history.js';
-import { parseExactJson } from '../../../src/history/json/exact-json.js';
+import { canonicalJson, parseExactJson } from '../../../src/history/json/exact-json.js';
 import {
   createTokenTable,
+  type LogScalar,
   type TokenTable,
   tokenOf,
   tokenOfText,
   type ValueToken,
 } from '../../../src/history/transactions/tokens.js';
 import type { WorkloadKind, WorkloadLog, WorkloadOperation } from '../../../src/history/workload-log.js';
+import { isJsonContainer } from '../../../src/support/exact-numbers.js';
 import { whyNoFinalState } from '../../core/preconditions.js';
 import { finalReadsOf } from '../final-reads.js';
 import { oncePerHistory } from '../once-per-history.js';
@@ -66,12 +68,15 @@ function readWorkloadLog(history: History, kinds: readonly WorkloadKind[]): Work
   return { kind, operations, tokens, isPreloaded: false };
 }
 
-/** The result of a user's operation has a rounded number in place of a 64-bit ID, but the reply has all its digits. */
+/** In an old history, the result has a rounded number in place of a 64-bit ID, but the reply has all its digits. */
 function exactIdOf(history: History, completion: number, id: unknown): unknown {
-  if (!Number.isInteger(id) || Number.isSafeInteger(id)) return id;
+  if (typeof id !== 'bigint' || !history.header.hasRoundedResults) return id;
   const reply = lastRepliesOf(history).get(completion);
   const body = reply === undefined ? '' : history.bodyText(reply.row);
-  const fields = [...body.matchAll(/("id"\s*:\s*)?(-?\d{16,})/g)].filter(([, , digits]) => Number(digits) === id);
+  const fields = [...body.matchAll(/("id"\s*:\s*)?(-?\d{16,})/g)].filter(
+    ([, , digits]) => Number(digits) === Number(id),
+  );
+  if (fields.some(([, , digits]) => digits === String(id))) return id;
   // The system file may have renamed the field.
   const field = fields.find(([, name]) => name !== undefined) ?? fields.at(0);
   return field === undefined ? id : parseExactJson(field[2]);
@@ -88,12 +93,5 @@ function kindOfRequest(request: Record<string, unknown>): WorkloadKind | undefin
 /** Returns the token of a JSON value. Null and undefined are NaN. */
 export function tokenOfJson(tokens: TokenTable, value: unknown): ValueToken {
   if (value === undefined || value === null) return Number.NaN;
-  if (typeof value !== 'object') return tokenOf(tokens, value as string | number | boolean);
-  return tokenOfText(tokens, JSON.stringify(value, withSortedKeys));
-}
-
-/** Objects that differ only in the order of their keys are equal. */
-function withSortedKeys(_key: string, value: unknown): unknown {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
-  return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
+  return isJsonContainer(value) ? tokenOfText(tokens, canonicalJson(value)) : tokenOf(tokens, value as LogScalar);
 }

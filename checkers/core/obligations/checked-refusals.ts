@@ -4,6 +4,7 @@
  */
 
 import type { History } from '../../../src/history/history.js';
+import { parseExactJson } from '../../../src/history/json/exact-json.js';
 import { meaningOf } from '../../../src/history/meaning.js';
 import { withOwnFields } from '../../../src/history/meaning-view.js';
 import { getOrCreate } from '../../../src/support/collections.js';
@@ -76,7 +77,7 @@ function withAlteredBodies(history: History, rows: ReadonlySet<number>, alter: (
   const textOf = (row: number) => JSON.stringify(alter(history.body(row)));
   return {
     ...history,
-    body: (row) => (rows.has(row) ? JSON.parse(textOf(row)) : history.body(row)),
+    body: (row) => (rows.has(row) ? parseExactJson(textOf(row)) : history.body(row)),
     bodyText: (row) => (rows.has(row) ? textOf(row) : history.bodyText(row)),
     readings: new Map(),
   };

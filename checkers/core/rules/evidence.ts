@@ -11,6 +11,7 @@
 import { inspect, types } from 'node:util';
 import { groupByKey } from '../../../src/support/collections.js';
 import { ddmin } from '../../../src/support/ddmin.js';
+import { isExactNumber, isJsonContainer } from '../../../src/support/exact-numbers.js';
 import { callRuleOnAltered, type RuleInput, type UserRule } from './call-rule.js';
 import { describeAssertion, formatThrowSite } from './failure-text.js';
 import { createView } from './idle.js';
@@ -80,13 +81,12 @@ export function findRuleEvidence(
 type Clue = [field: string | undefined, value: unknown];
 type PruneTest = (value: unknown, isExact: boolean) => boolean;
 
-const isContainer = (value: unknown): value is object => typeof value === 'object' && value !== null;
 const listFields = (value: unknown): Clue[] =>
-  isContainer(value) ? Object.entries(value).filter(([, field]) => !isContainer(field)) : [[undefined, value]];
+  isJsonContainer(value) ? Object.entries(value).filter(([, field]) => !isJsonContainer(field)) : [[undefined, value]];
 
 /** Returns what identifies the entries in which two compared lists, sets or maps differ. */
 function listDifferences(actual: unknown, expected: unknown): Clue[] {
-  if (!isContainer(actual) || !isContainer(expected)) return [];
+  if (!isJsonContainer(actual) || !isJsonContainer(expected)) return [];
   const entries = [actual, expected].flatMap((side, i) => {
     const isKeyed = !(Symbol.iterator in side) || types.isMap(side);
     const list = Symbol.iterator in side ? [...(side as Iterable<unknown>)] : Object.entries(side);
@@ -99,7 +99,7 @@ function listDifferences(actual: unknown, expected: unknown): Clue[] {
 
 /** Reduces the lists and maps in a result to their wrong entries, and adds what identifies those to `clues`. */
 function prune(value: unknown, test: PruneTest, budget: { calls: number }, clues: Clue[]): unknown {
-  if (!isContainer(value) || budget.calls-- <= 0) return value;
+  if (!isJsonContainer(value) || budget.calls-- <= 0) return value;
   const isList = Array.isArray(value);
   const build = (kept: readonly [string, unknown][]) =>
     isList ? kept.map(([, one]) => one) : Object.fromEntries(kept);
@@ -168,7 +168,7 @@ function createScorer(
 /** An ID may be chosen by the client or by the server. */
 function listOperationFields({ args, result }: RuleOperation): Clue[] {
   const fields = [...listFields(args), ...(Array.isArray(result) ? [] : listFields(result))];
-  return fields.filter(([, value]) => typeof value === 'string' || typeof value === 'number');
+  return fields.filter(([, value]) => typeof value === 'string' || isExactNumber(value));
 }
 
 /** Finds the field with the best score, and of equally good ones the one that selects the fewest operations. */

@@ -4,7 +4,9 @@
  * reads none may only count operations, so it gets the benefit of the doubt if altered operations make it fail.
  */
 
+import { mapJsonValues } from '../../../src/history/json/exact-json.js';
 import { getOrCreate } from '../../../src/support/collections.js';
+import { addExact, isExactNumber, isJsonContainer } from '../../../src/support/exact-numbers.js';
 import {
   callRule,
   callRuleOnAltered,
@@ -61,8 +63,8 @@ const STOPPED = new Error('the rule has read a value');
 
 /** Ways in which a system may get a result wrong. Each applies to all of its values, innermost first. */
 export const DISTORTIONS: readonly ((value: unknown) => unknown)[] = [
-  (value) => (typeof value === 'number' ? value + 1e5 : value),
-  (value) => (typeof value === 'number' ? value - 1e5 : value),
+  (value) => (isExactNumber(value) ? addExact(value, 1e5) : value),
+  (value) => (isExactNumber(value) ? addExact(value, -1e5) : value),
   (value) => (typeof value === 'boolean' ? !value : value),
   (value) => (typeof value === 'string' ? `${value}?` : value),
   (value) => (Array.isArray(value) ? [] : value),
@@ -72,7 +74,7 @@ export const DISTORTIONS: readonly ((value: unknown) => unknown)[] = [
 function listWrongResults({ realm }: UserRule, { subjects }: RuleInput): Partial<RuleInput>[] {
   return DISTORTIONS.flatMap((distort) => {
     const wrong = subjects.map((one) => {
-      const result = JSON.parse(JSON.stringify(one.result ?? null), (_, value) => distort(value));
+      const result = mapJsonValues(one.result ?? null, distort);
       return copyFrozen({ ...one, result }, realm);
     });
     // Final reads that are all wrong in the same way still agree.
@@ -163,7 +165,7 @@ export function createView({
       return Array.isArray(container) && container.length === 0 && key !== 'constructor'
         ? field.bind(container)
         : field;
-    if (typeof field === 'object' && field !== null) return wrap(field, operation, part || String(key));
+    if (isJsonContainer(field)) return wrap(field, operation, part || String(key));
     if (field === undefined) {
       if (isOperation || typeof key === 'symbol') return undefined;
       onMissing?.(key);

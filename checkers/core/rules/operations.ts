@@ -1,5 +1,7 @@
 import type { History } from '../../../src/history/history.js';
+import { enableBigIntJson } from '../../../src/history/json/exact-json.js';
 import { unwrapResult } from '../../../src/history/references.js';
+import { isJsonContainer } from '../../../src/support/exact-numbers.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../../analysis/operations.js';
 import { lastRepliesOf } from '../../analysis/replies.js';
 import type { RuleOperation } from './types.js';
@@ -50,6 +52,7 @@ export function findRealm(rule: object): Realm {
   let root = rule;
   while (Object.getPrototypeOf(root) !== null) root = Object.getPrototypeOf(root);
   const own = root.constructor as ObjectConstructor;
+  enableBigIntJson(own.constructor('return BigInt')());
   return { Object: own, Array: own.keys({}).constructor as ArrayConstructor };
 }
 
@@ -73,7 +76,7 @@ export function toRuleOperation(recorded: RecordedOperation, realm: Realm): Rule
 }
 
 export function copyFrozen<Value>(value: Value, realm: Realm): Value {
-  if (typeof value !== 'object' || value === null) return value;
+  if (!isJsonContainer(value)) return value;
   const copy = Array.isArray(value)
     ? realm.Array.from(value, (element) => copyFrozen(element, realm))
     : realm.Object.fromEntries(Object.entries(value).map(([key, field]) => [key, copyFrozen(field, realm)]));

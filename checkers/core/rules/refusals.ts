@@ -4,6 +4,7 @@
  * treat the refusal differently from other results. Either it rejects one of those, or it demands something only of the refusal.
  */
 
+import { mapJsonValues } from '../../../src/history/json/exact-json.js';
 import { analyzeRule } from './assertions.js';
 import { callRuleOnAltered, type RuleInput, type UserRule } from './call-rule.js';
 import { createView, DISTORTIONS, rejectsAltered } from './idle.js';
@@ -13,7 +14,7 @@ import type { RuleOperation } from './types.js';
 /** Returns functions that each turn a refusal into another result. Where the result repeats its status, that becomes a success. */
 export function listRefusalAlterations(status: number): ((result: unknown) => unknown)[] {
   const alterWith = (success: number, distort: (value: unknown) => unknown) => (result: unknown) =>
-    JSON.parse(JSON.stringify(result ?? null), (_, value) => (value === status ? success : distort(value)));
+    mapJsonValues(result ?? null, (value) => (value === status ? success : distort(value)));
   const blank = (value: unknown) => (typeof value === 'string' ? '' : (value ?? 1));
   return [
     ...[200, 201, 204].map((success) => alterWith(success, (value) => value)),

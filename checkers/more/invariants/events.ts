@@ -1,7 +1,7 @@
 import { INVARIANT_KINDS, NODE_KINDS } from '../../../src/history/event.js';
 import type { SystemSpec } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
-import { canonicalJson, parseExactJson } from '../../../src/history/json/exact-json.js';
+import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { groupByKey } from '../../../src/support/collections.js';
 import { didYouMean } from '../../../src/support/did-you-mean.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
@@ -45,8 +45,7 @@ export function invariantClaimsOf(history: History, kind: InvariantKind): Invari
   if (!isInvariantKind(history.header.spec, kind)) return [];
   const ofNodes = Array.from(invariantRowsOf(history, kind), (row) => {
     const { participant: node, life } = history.processes[history.process[row]];
-    // Hashes and timestamps often exceed 2^53, and must not be rounded.
-    return { row, node, life, body: (parseExactJson(history.bodyText(row) || '{}') ?? {}) as InvariantClaim['body'] };
+    return { row, node, life, body: history.body(row) as InvariantClaim['body'] };
   });
   const wipes = countWipes(history);
   const ofMembers = memberEventsOf(history).flatMap(({ row, member: node, life, body }) =>

@@ -1,4 +1,5 @@
-import { canonicalJson, parseExactInteger } from '../../../src/history/json/exact-json.js';
+import { canonicalJson } from '../../../src/history/json/exact-json.js';
+import { isBelow, isExactNumber } from '../../../src/support/exact-numbers.js';
 import { truncateText } from '../../../src/support/format-text.js';
 
 /**
@@ -6,7 +7,7 @@ import { truncateText } from '../../../src/support/format-text.js';
  * refused, because it is usually a formatted number, and "10" sorts before "9".
  */
 export function isOrdered(value: unknown): boolean {
-  if (!Array.isArray(value)) return toNumber(value) !== undefined;
+  if (!Array.isArray(value)) return isExactNumber(value);
   return value.every((element) => typeof element === 'string' || isOrdered(element));
 }
 
@@ -24,13 +25,7 @@ export function compareOrdered(a: unknown, b: unknown): number | undefined {
   }
   // UTF-8 bytes sort by code point, as strings do in Go, Python and Rust.
   if (typeof a === 'string' && typeof b === 'string') return Buffer.compare(Buffer.from(a), Buffer.from(b));
-  const x = toNumber(a);
-  const y = toNumber(b);
-  return x === undefined || y === undefined ? undefined : Number(x > y) - Number(x < y);
-}
-
-function toNumber(value: unknown): number | bigint | undefined {
-  return typeof value === 'number' ? value : parseExactInteger(value);
+  return isExactNumber(a) && isExactNumber(b) ? Number(isBelow(b, a)) - Number(isBelow(a, b)) : undefined;
 }
 
 const MAX_VALUE_LENGTH = 90;

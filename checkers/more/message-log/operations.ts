@@ -1,6 +1,6 @@
 import type { History } from '../../../src/history/history.js';
-import { parseExactInteger } from '../../../src/history/json/exact-json.js';
 import { createTokenTable, type TokenTable, type ValueToken } from '../../../src/history/transactions/tokens.js';
+import { isExactInteger } from '../../../src/support/exact-numbers.js';
 import { nodeAt } from '../../analysis/incarnations.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../../analysis/operations.js';
 import { tokenOfJson } from '../../analysis/workloads/recorded.js';
@@ -101,7 +101,7 @@ export function readLogOperations(history: History): LogOperations {
     const isOk = operations.ending[index] === ENDED_OK;
     const hasFailed = operations.ending[index] === ENDED_FAIL;
     if (request.do === 'send') {
-      const offset = parseExactInteger(result.offset);
+      const offset = isExactInteger(result.offset) ? result.offset : undefined;
       const message = tokenOfJson(tokens, request.msg);
       log.sends.push({ ...call, session, key: String(request.key), message, hasFailed, offset });
       return !isOk || offset !== undefined;
@@ -152,8 +152,6 @@ function addOffsets<Call extends LogCall>(calls: (NoInfer<Call> & OffsetsCall)[]
   return offsets !== undefined;
 }
 
-const isOffset = (value: unknown): boolean => parseExactInteger(value) !== undefined;
-
 /** Returns the fields of an object that are not null. Nodes write null, `[]` or `{}` for nothing. */
 function fieldsOf(value: unknown): [string, unknown][] | undefined {
   if (value === undefined || value === null) return [];
@@ -163,8 +161,8 @@ function fieldsOf(value: unknown): [string, unknown][] | undefined {
 
 function parseOffsets(value: unknown): Map<string, LogOffset> | undefined {
   const fields = fieldsOf(value);
-  if (!fields?.every(([, offset]) => isOffset(offset))) return undefined;
-  return new Map(fields.map(([key, offset]) => [key, parseExactInteger(offset)!]));
+  if (!fields?.every(([, offset]) => isExactInteger(offset))) return undefined;
+  return new Map(fields.map(([key, offset]) => [key, offset as LogOffset]));
 }
 
 /** Leaves out the keys without entries. */
@@ -173,10 +171,13 @@ function parseEntries(tokens: TokenTable, value: unknown): LogPoll['entries'] | 
   if (fields === undefined) return undefined;
   const entries = new Map<string, [LogOffset, ValueToken][]>();
   for (const [key, pairs] of fields) {
-    if (!Array.isArray(pairs) || !pairs.every((pair) => Array.isArray(pair) && pair.length === 2 && isOffset(pair[0])))
+    if (
+      !Array.isArray(pairs) ||
+      !pairs.every((pair) => Array.isArray(pair) && pair.length === 2 && isExactInteger(pair[0]))
+    )
       return undefined;
     const parsed = pairs.map(([offset, message]): [LogOffset, ValueToken] => [
-      parseExactInteger(offset)!,
+      offset as LogOffset,
       tokenOfJson(tokens, message),
     ]);
     if (parsed.length > 0) entries.set(key, parsed);

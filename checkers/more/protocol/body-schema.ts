@@ -3,7 +3,9 @@ import { HTTP_STATUS, NODE_KINDS } from '../../../src/history/event.js';
 import type { MessageSpec, SystemSpec } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { type BodyShape, compileShape, matchesShape } from '../../../src/history/json/body-shape.js';
+import { mapJsonValues } from '../../../src/history/json/exact-json.js';
 import { traitsOf } from '../../../src/history/traits.js';
+import { isExactNumber } from '../../../src/support/exact-numbers.js';
 import { createAjv, isCertainlyValid } from '../../../src/support/schema-fast-path.js';
 import type { AnnotatedSummary, FindingsBuilder } from '../../core/findings.js';
 import { isRequestedAmount } from './request-terms.js';
@@ -131,13 +133,16 @@ function createValidator(schema: object) {
     const body = history.body(row);
     const path = traitsOf(history.header.spec).allowsAnyNumber ? undefined : findUnsafeNumber(body);
     if (path !== undefined) return `the number at ${path.join('.')} is not an integer below 2^53`;
-    const fields = isClosed ? withoutEnvelope(body) : body;
+    let fields: unknown = isClosed ? withoutEnvelope(body) : body;
     if (interpreted === COMPILE_THRESHOLD || !isCertainlyValid(fields, schema as Record<string, unknown>)) {
       compiled ??= compile(schema);
       if (typeof compiled === 'string') {
         const why = `the spec's schema for ${type} is invalid: ${compiled}`;
         return void unjudged('malformed', 'unsupported', why);
       }
+      if (compiled(fields)) return undefined;
+      // Ajv knows no other numbers than doubles.
+      fields = mapJsonValues(fields, (value) => (isExactNumber(value) ? Number(value) : value));
       if (!compiled(fields)) return formatSchemaError(compiled.errors![0]);
     } else interpreted++;
     return undefined;
@@ -173,7 +178,7 @@ function formatSchemaError({ instancePath, message, params }: ErrorObject): stri
  * Returns the path of the first number that is not a safe integer. Other languages may parse such numbers differently.
  */
 function findUnsafeNumber(value: unknown): string[] | undefined {
-  if (typeof value === 'number') return Number.isSafeInteger(value) ? undefined : [];
+  if (isExactNumber(value)) return Number.isSafeInteger(value) ? undefined : [];
   if (typeof value !== 'object' || value === null) return undefined;
   if (Array.isArray(value)) {
     // `Object.keys` would create a string for each index.

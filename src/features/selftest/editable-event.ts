@@ -1,5 +1,6 @@
 import type { EventLine } from '../../history/event.js';
 import type { History } from '../../history/history.js';
+import { parseExactJson } from '../../history/json/exact-json.js';
 
 export type BodyFields = Readonly<Record<string, unknown>>;
 
@@ -65,7 +66,7 @@ function eventAt(history: History, row: number): EditableEvent {
     op: v === 'client' ? history.seq[row] : undefined,
     fault: v === 'fault' && history.seq[row] >= 0 ? history.seq[row] : undefined,
     why: history.why(row) || undefined,
-    body: text === '' ? {} : JSON.parse(text),
+    body: text === '' ? {} : parseExactJson(text),
     text,
     ref: history.ref[row],
     seen: history.seen[row],

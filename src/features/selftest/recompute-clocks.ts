@@ -1,5 +1,6 @@
 import type { EventLine } from '../../history/event.js';
 import type { History } from '../../history/history.js';
+import { parseExactJson } from '../../history/json/exact-json.js';
 import type { BodyFields, EditableEvent } from './editable-event.js';
 
 type Vector = Record<string, number>;
@@ -81,7 +82,8 @@ export function createClockRecomputer({ processes, clock: recorded }: History) {
       const vector = given === undefined ? undefined : vectorAt(process, given);
       if (vector !== given) Object.assign(change, { vclock: vector });
       if (k === 'send') sentClocks.set(id, { clock: line.clock, vector });
-      if (Object.keys(change).length > 0) line.body = JSON.stringify({ ...JSON.parse(String(line.body)), ...change });
+      if (Object.keys(change).length > 0)
+        line.body = JSON.stringify({ ...parseExactJson(String(line.body)), ...change });
     },
   };
 }

@@ -2,6 +2,7 @@ import type { EventLine } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import { createRecorder } from '../../history/io/recorder/jsonl-recorder.js';
 import { memorySink } from '../../history/io/recorder/sinks.js';
+import { parseExactJson } from '../../history/json/exact-json.js';
 import type { EditableEvent } from './editable-event.js';
 import { createClockRecomputer } from './recompute-clocks.js';
 
@@ -83,7 +84,7 @@ function createRenumberer(history: History) {
     messageIds.set(id, line.msgId);
     if (ref >= 0 || messageIds.has(ref)) line.inReplyTo = messageIds.get(ref) ?? inReplyTo;
     if (line.msgId === msgId && line.inReplyTo === inReplyTo) return;
-    const body = { ...JSON.parse(String(line.body)), msg_id: line.msgId };
+    const body = { ...parseExactJson(String(line.body)), msg_id: line.msgId };
     line.body = JSON.stringify(inReplyTo === undefined ? body : { ...body, in_reply_to: line.inReplyTo });
   }
 

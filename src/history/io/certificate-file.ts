@@ -4,6 +4,7 @@ import type { ErrorObject } from 'ajv';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { createAjv } from '../../support/schema-fast-path.js';
 import type { CertificateFile } from '../certificate.js';
+import { parseExactJson } from '../json/exact-json.js';
 import { describeSchemaError } from './schema-error.js';
 
 /** Thrown if a file is not a well-formed certificate. The message gives the reason. */
@@ -13,7 +14,7 @@ export class CertificateFileError extends Error {}
 export function parseCertificate(text: string): Pick<CertificateFile, 'certificate'> & Partial<CertificateFile> {
   let document: unknown;
   try {
-    document = JSON.parse(text);
+    document = parseExactJson(text);
   } catch {
     throw new CertificateFileError('the file is not valid JSON');
   }

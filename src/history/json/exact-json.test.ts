@@ -1,3 +1,4 @@
+import { LongDecimal } from '../../support/exact-numbers.js';
 import { canonicalJson, parseExactJson } from './exact-json.js';
 
 test.each([
@@ -7,18 +8,26 @@ test.each([
   '[18446744073709551615,{"a":123456789012345678901234567890}]',
   '{"a\\"9007199254740993":"\\\\","b":"9007199254740993"}',
   '0.1234567890123456',
+  '["→",1700000000.123456789,-0.123456789012345678901]',
   '{"$integer":"1,2"}',
   '{"__proto__":1}',
-])('%s keeps its value, also after being recorded as plain JSON', (text) => {
-  expect(canonicalJson(JSON.parse(JSON.stringify(parseExactJson(text))))).toBe(text);
+])('%s keeps its digits', (text) => {
+  expect([JSON.stringify(parseExactJson(text)), canonicalJson(parseExactJson(text))]).toEqual([text, text]);
 });
 
-test('only integers beyond 2^53 are wrapped', () => {
-  expect(parseExactJson('[9007199254740991, 9007199254740992, 1.0000000000000000e3]')).toEqual([
-    9007199254740991,
-    { $integer: '9007199254740992' },
-    1000,
-  ]);
+test.each([
+  ['9007199254740991', 9007199254740991],
+  ['9007199254740992', 9007199254740992n],
+  ['9007199254740993.000', 9007199254740993n],
+  ['1.0000000000000000e3', 1000],
+  ['0.30000000000000004', 0.30000000000000004],
+  ['0.10000000000000001', 0.1],
+  ['0.100000000000000000000', 0.1],
+  ['0.1000000000000000010', LongDecimal.of('0.100000000000000001')],
+  ['1.000000000000000e-999999999', 0],
+  ['{"$integer":"9007199254740993"}', 9007199254740993n],
+])('%s has one form', (text, value) => {
+  expect(parseExactJson(text)).toBe(value);
 });
 
 test('the order of keys does not matter', () => {

@@ -1,43 +1,51 @@
 /**
- * JSON in which integers of any size keep their value. An integer beyond 2^53 is represented as
- * `{"$integer": "9007199254740993"}`. That is plain JSON itself, so it survives being recorded and read again, and it can
- * be compared by structure.
+ * JSON in which every number keeps its digits. `parseExactJson` reads whatever the system under test has written, and returns
+ * the forms of exact-numbers.ts. `JSON.stringify` writes them back, in our code and in users' rules alike, because this module
+ * gives bigints a `toJSON`. A node must not see that, so neither the node library nor a link may import this module.
  */
+import { isJsonContainer, parseExactNumber, toRawJson } from '../../support/exact-numbers.js';
 
-/** 2^53 has 16 digits. */
-const LONG_DIGITS = /\d{16}/;
-const LONG_INTEGER = /^-?[1-9]\d{15,}$/;
-const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
-
-/** Like JSON.parse, but does not round integers. */
-export function parseExactJson(text: string): unknown {
-  return JSON.parse(LONG_DIGITS.test(text) ? text.replace(STRING_OR_NUMBER, wrapLargeInteger) : text);
+/** Lets the `JSON.stringify` of a realm write a bigint as a number, where it would throw. */
+export function enableBigIntJson({ prototype }: BigIntConstructor): void {
+  if ('toJSON' in prototype) return;
+  function toJSON(this: bigint): unknown {
+    return toRawJson(String(this));
+  }
+  Object.defineProperty(prototype, 'toJSON', { value: toJSON, writable: true, configurable: true });
 }
 
-function wrapLargeInteger(token: string): string {
-  return LONG_INTEGER.test(token) && !Number.isSafeInteger(Number(token)) ? `{"$integer":"${token}"}` : token;
+enableBigIntJson(BigInt);
+
+/** A double holds any 15 digits. Written out, the pattern lets V8 skip most characters. */
+const LONG_NUMBER = new RegExp('[\\d.]'.repeat(16));
+
+/** Like `JSON.parse`, but rounds no number. */
+// biome-ignore lint/suspicious/noExplicitAny: it replaces JSON.parse.
+export function parseExactJson(text: string): any {
+  return LONG_NUMBER.test(text) ? JSON.parse(text, reviveNumber) : JSON.parse(text);
 }
 
-/** Returns the integer that a parsed value stands for, as a bigint only if it is beyond 2^53. */
-export function parseExactInteger(value: unknown): number | bigint | undefined {
-  if (Number.isSafeInteger(value)) return value as number;
-  const digits = (value as { $integer?: unknown } | null | undefined)?.$integer;
-  if (typeof digits !== 'string' || !LONG_INTEGER.test(digits)) return undefined;
-  return Number.isSafeInteger(Number(digits)) ? Number(digits) : BigInt(digits);
+function reviveNumber(_key: string, value: unknown, context?: { source?: string }): unknown {
+  if (typeof value === 'number') return parseExactNumber(context!.source!);
+  // Histories and kept failures up to revision 9 have `{"$integer": "DIGITS"}` for an integer beyond 2^53.
+  const digits = isJsonContainer(value) && '$integer' in value && Object.keys(value).length === 1 && value.$integer;
+  return typeof digits === 'string' && /^-?[1-9]\d{15,}$/.test(digits) ? parseExactNumber(digits) : value;
 }
 
-/** Restores the large integers in a serialized value, so that a message shows what the node sent. */
-export function unwrapLargeIntegers(text: string): string {
-  return text.replace(/\{"\$integer":"(-?\d+)"\}/g, '$1');
+/** Returns a copy with `change` applied to each value, innermost first, as by a reviver. */
+export function mapJsonValues(value: unknown, change: (part: unknown) => unknown): unknown {
+  if (Array.isArray(value)) return change(value.map((item) => mapJsonValues(item ?? null, change)));
+  if (!isJsonContainer(value)) return change(value);
+  const entries = Object.entries(value).filter(([, field]) => field !== undefined);
+  const changed = entries.map(([key, field]) => [key, mapJsonValues(field, change)]);
+  return change(Object.fromEntries(changed.filter(([, field]) => field !== undefined)));
 }
 
-/** Serializes a value with sorted keys and with large integers as numbers. Equal values have equal texts. */
+/** Serializes a value with sorted keys. Equal values have equal texts. */
 export function canonicalJson(value: unknown): string {
-  if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? 'null';
+  if (!isJsonContainer(value)) return JSON.stringify(value) ?? 'null';
   if (Array.isArray(value)) return `[${value.map(canonicalJson).join(',')}]`;
   const fields = value as Record<string, unknown>;
   const keys = Object.keys(fields).sort();
-  const digits = fields.$integer;
-  if (keys.length === 1 && typeof digits === 'string' && LONG_INTEGER.test(digits)) return digits;
   return `{${keys.map((key) => `${JSON.stringify(key)}:${canonicalJson(fields[key])}`).join(',')}}`;
 }

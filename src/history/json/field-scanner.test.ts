@@ -1,10 +1,11 @@
 import * as fc from 'fast-check';
+import { parseExactJson } from './exact-json.js';
 import { encodeKeys, findFields, parseFourDigits, parseIntegerAt, parseValueAt } from './field-scanner.js';
 import { createNameInterner } from './interner.js';
 
 const KEYS = ['a', 'at', 'ä', 'seen'];
 
-test('finds the same field values as JSON.parse in any object', async () => {
+test('finds the same field values as the parser in any object', async () => {
   const key = fc.oneof(fc.constantFrom(...KEYS, 'a"', '\\'), fc.string({ maxLength: 3 }));
   const value = fc.oneof(
     fc.integer(),
@@ -18,7 +19,7 @@ test('finds the same field values as JSON.parse in any object', async () => {
       const text = JSON.stringify(object, null, indent);
       const bytes = Buffer.from(`,${text},`);
       findFields(bytes, 1, encodeKeys(...KEYS), offsets);
-      const parsed = JSON.parse(text);
+      const parsed = parseExactJson(text);
       const expected = KEYS.map((name) => (Object.hasOwn(parsed, name) ? parsed[name] : undefined));
       expect(Array.from(offsets, (offset) => parseValueAt(bytes, offset))).toEqual(expected);
       const integers = expected.map((field) => (Number.isSafeInteger(field) ? field : Number.NaN));

@@ -1,4 +1,5 @@
 import type { History } from '../history.js';
+import { parseExactJson } from './exact-json.js';
 
 /**
  * Extracts fields from JSON bytes without parsing them, for checkers that need a few fields from millions of bodies.
@@ -114,9 +115,9 @@ function endsNumber(byte: number): boolean {
   return byte === COMMA || byte === 125 || byte === 93 || byte <= 32;
 }
 
-/** Parses the value at `p` with `JSON.parse`. Returns undefined if `p` is -1. */
+/** Parses the value at `p` exactly. Returns undefined if `p` is -1. */
 export function parseValueAt(bytes: Uint8Array, p: number): unknown {
-  return p < 0 ? undefined : JSON.parse(sliceText(bytes, p, skipJsonValue(bytes, p)));
+  return p < 0 ? undefined : parseExactJson(sliceText(bytes, p, skipJsonValue(bytes, p)));
 }
 
 export function sliceText(bytes: Uint8Array, from: number, to: number): string {

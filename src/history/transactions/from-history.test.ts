@@ -138,7 +138,7 @@ test('handles whitespace, escapes, extra fields and large numbers in the JSON', 
   ).toEqual([
     'append',
     '0 ok 0..1: w x -9007199254740993',
-    '0 ok 2..3: r x [-9007199254740993,1.5,9007199254740993.0,-3,"a\\"b"], r true initial',
+    '0 ok 2..3: r x [-9007199254740993,1.5,9007199254740993,-3,"a\\"b"], r true initial',
   ]);
 });
 

@@ -1,6 +1,7 @@
+import { parseExactJson } from '../json/exact-json.js';
 import { skipJsonSpace, skipJsonValue, sliceText } from '../json/field-scanner.js';
 import { internJsonString } from '../json/interner.js';
-import { type TokenTable, tokenOf, tokenOfBytes, type ValueToken } from './tokens.js';
+import { type TokenTable, tokenOf, type ValueToken } from './tokens.js';
 
 /**
  * A cursor over JSON that is known to be valid. It reads values as tokens, so that millions of small bodies can be
@@ -70,9 +71,6 @@ function readOtherScalar(cursor: JsonCursor, c: number): number {
   const { bytes, tokens, at: from } = cursor;
   cursor.at = skipJsonValue(bytes, from);
   if (c === 110) return JSON_VALUE.null;
-  const value = JSON.parse(sliceText(bytes, from, cursor.at)) as number | boolean;
-  // Keep a number beyond 2^53 as text, because it would be rounded.
-  const isExact = Math.abs(Number(value)) <= Number.MAX_SAFE_INTEGER;
-  cursor.token = isExact ? tokenOf(tokens, value) : tokenOfBytes(tokens, bytes, from, cursor.at);
+  cursor.token = tokenOf(tokens, parseExactJson(sliceText(bytes, from, cursor.at)));
   return JSON_VALUE.scalar;
 }

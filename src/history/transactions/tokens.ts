@@ -1,3 +1,4 @@
+import type { ExactNumber } from '../../support/exact-numbers.js';
 import { createInterner, type Interner, internBytes, internedText, internText } from '../json/interner.js';
 
 /**
@@ -8,7 +9,7 @@ import { createInterner, type Interner, internBytes, internedText, internText } 
 export type ValueToken = number;
 
 /** A non-null key or value from JSON or EDN. */
-export type LogScalar = number | bigint | string | boolean;
+export type LogScalar = ExactNumber | string | boolean;
 
 export type TokenTable = Interner;
 

@@ -1,5 +1,6 @@
 import { createLazyJson } from '../../history/json/lazy-json.js';
-import { decodeExactMessage, decodeMessage, payloadBytes } from './envelope.js';
+import { decodeExactMessage } from '../../run/relay/decode-exact.js';
+import { decodeMessage, payloadBytes } from './envelope.js';
 
 test.each([1, 2 ** 60, -(2 ** 53), 1e21, 0.5, [{ id: 2 ** 60 }]])(
   'an envelope with %j is decoded like its bytes',

@@ -1,4 +1,3 @@
-import { parseExactJson } from '../../history/json/exact-json.js';
 import { copyLazyJsonFields, type LazyJson, lazyJsonFields, lazyJsonText } from '../../history/json/lazy-json.js';
 import type { Body, EventFields, Message } from './message.js';
 
@@ -9,19 +8,10 @@ export interface Envelope {
   readonly body: LazyJson;
 }
 
-/** Decodes a message. The caller may retain it and modify it. */
+/** Decodes a message for a node. The caller may retain it and modify it. */
 export function decodeMessage(payload: Uint8Array | Envelope): Message {
   if (payload instanceof Uint8Array) return JSON.parse(decodeUtf8(payload));
   return { src: payload.src, dest: payload.dest, body: copyLazyJsonFields(payload.body) as Body };
-}
-
-/** Like `decodeMessage`, but integers beyond 2^53 keep their value. See exact-json.ts. */
-export function decodeExactMessage(payload: Uint8Array | Envelope): Message {
-  if (payload instanceof Uint8Array) return parseExactJson(decodeUtf8(payload)) as Message;
-  // A body with an estimated size has only safe integers.
-  return payload.body.estimatedSize < 0
-    ? (parseExactJson(serializeEnvelope(payload)) as Message)
-    : decodeMessage(payload);
 }
 
 /** Decodes the fields of a local event, including `kind`. */
@@ -53,6 +43,6 @@ export function serializeEnvelope({ src, dest, body }: Envelope): string {
 /** Size of an envelope without the two IDs and the body. */
 const ENVELOPE_BYTES = '{"src":"","dest":"","body":}'.length;
 
-function decodeUtf8(payload: Uint8Array): string {
+export function decodeUtf8(payload: Uint8Array): string {
   return Buffer.from(payload.buffer, payload.byteOffset, payload.length).toString();
 }

@@ -1,6 +1,7 @@
 import { describeExitCause } from '../../../checkers/more/protocol/exit-summary.js';
 import { ASKED_MEMBER, HTTP_STATUS, THROWN, TIMED_OUT, UNMATCHED, WHOLE_RESULT } from '../../history/event.js';
 import { describeLostReply, readLostReply } from '../../history/lost-replies.js';
+import { isExactNumber, isJsonContainer } from '../../support/exact-numbers.js';
 import { truncateText } from '../../support/format-text.js';
 import type { DescribableHistory } from '../describe-event.js';
 import { describeStallEvent } from '../describe-event.js';
@@ -283,7 +284,7 @@ function isNestedMessage(value: Record<string, unknown>): boolean {
 function formatValue(value: unknown, focus = NO_FOCUS, depth = 0): string {
   if (typeof value === 'string')
     return /^[0-9a-f]{32,}$/.test(value) ? value.slice(0, 6) : truncateText(value, 80) || '""';
-  if (typeof value !== 'object' || value === null) return String(value);
+  if (!isJsonContainer(value)) return String(value);
   if (depth > MAX_DEPTH) return '…';
   const format = (element: unknown) => formatValue(element, focus, depth + 1);
   if (Array.isArray(value)) return `[${shortenList(value, focus).map(format).join(' ')}]`;
@@ -302,9 +303,9 @@ function shortenList(list: readonly unknown[], focus: Focus): readonly unknown[]
 }
 
 function isScalar(value: unknown): value is string | number {
-  return typeof value === 'string' || typeof value === 'number';
+  return typeof value === 'string' || isExactNumber(value);
 }
 
 function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  return isJsonContainer(value) && !Array.isArray(value);
 }

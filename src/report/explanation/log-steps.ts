@@ -1,7 +1,7 @@
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import type { Violation } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
-import { parseExactJson, unwrapLargeIntegers } from '../../history/json/exact-json.js';
+import { parseExactJson } from '../../history/json/exact-json.js';
 import { KILL_MARKER } from '../../history/member-losses.js';
 import { traitsOf } from '../../history/traits.js';
 import { collapseRepeats, truncateText } from '../../support/format-text.js';
@@ -145,7 +145,7 @@ function putMessageFirst(line: string): string {
     const name = MESSAGE_FIELDS.find((one) => typeof fields[one] === 'string');
     if (name === undefined) return line;
     const rest = Object.entries(fields).filter(([key]) => key !== name && !TIME_FIELDS.includes(key));
-    return `${fields[name]}${rest.length === 0 ? '' : ` ${unwrapLargeIntegers(JSON.stringify(Object.fromEntries(rest)))}`}`;
+    return `${fields[name]}${rest.length === 0 ? '' : ` ${JSON.stringify(Object.fromEntries(rest))}`}`;
   } catch {
     return line;
   }

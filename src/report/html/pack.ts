@@ -132,7 +132,7 @@ function serializeBodies(history: History, rows: ArrayLike<number>, from: number
 /** The text of an imported event is its entry in the log, which may be EDN and has the log's own fields. */
 function bodyAsJson(history: History, row: number): string {
   if (history.header.host !== 'import') return shownBodyTextOf(history, row);
-  return JSON.stringify(shownBodyOf(history, row), (_, value) => (typeof value === 'bigint' ? String(value) : value));
+  return JSON.stringify(shownBodyOf(history, row));
 }
 
 function bytesOf({ buffer, byteOffset, byteLength }: Float64Array | Int32Array): Buffer {

@@ -1,8 +1,9 @@
 import { canonicalJson } from '../../history/json/exact-json.js';
-import { decodeExactMessage, type Envelope } from '../../hosts/node-api/envelope.js';
+import type { Envelope } from '../../hosts/node-api/envelope.js';
 import { keyedRandom, randomSequence } from '../../hosts/node-api/random.js';
+import { decodeExactMessage } from './decode-exact.js';
 
-/** The body of a request to a service, or of its reply. Large integers are represented as in exact-json.ts. */
+/** The body of a request to a service, or of its reply. */
 export type ServiceBody = Readonly<Record<string, unknown>>;
 
 /** A deterministic state machine. Returns the reply without `in_reply_to`, or undefined if it does not know the request's type. */

@@ -9,6 +9,7 @@
 import { BASIC_CHECKS } from '../../../checkers/registry.js';
 import { isOfNodeProtocol, requirementsOf } from '../../banks/system/requirements.js';
 import type { EdgeSetup, System } from '../../banks/system/system.js';
+import { parseExactJson } from '../../history/json/exact-json.js';
 import { REVISION } from '../../history/revision.js';
 import {
   createEdgeBasis,
@@ -81,7 +82,7 @@ export function deriveEdgeScenarios(system: System, options: EdgeOptions = {}): 
       name: `${requirements[0]?.level === 'should' ? 'should' : 'reference'}-edge-${name}`,
       comment,
       // This drops the keys that are undefined.
-      document: JSON.parse(JSON.stringify(document)),
+      document: parseExactJson(JSON.stringify(document)),
     };
   });
 }

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { GivenList, RequestList, SetupRequest } from '../../banks/system/system.js';
 import { USER_ARGUMENT, userOfArguments } from '../../history/event.js';
+import { mapJsonValues } from '../../history/json/exact-json.js';
 import { listReferences, readReference, sourceOfReference, withReferenceSource } from '../../history/references.js';
 import type { ClientOperation } from '../../run/clients/operation.js';
 import { didYouMean } from '../../support/did-you-mean.js';
@@ -146,7 +147,5 @@ export function listGivenRequests(entries: GivenList, operations: Operations = {
 }
 
 function insertUser(args: Fields, user: string): unknown {
-  return JSON.parse(JSON.stringify(args), (_, value) =>
-    typeof value === 'string' ? value.split('{user}').join(user) : value,
-  );
+  return mapJsonValues(args, (value) => (typeof value === 'string' ? value.split('{user}').join(user) : value));
 }

@@ -13,6 +13,8 @@ import type { SchemaViolation } from './violations.js';
 export function describeViolation(violation: SchemaViolation, fractionAt: FractionAt): FieldError | undefined {
   const { keyword, schema, value, path } = violation;
   const name = nameOf(path);
+  if (typeof value === 'bigint' && /m(in|ax)imum$/i.test(keyword))
+    return { path, message: `${value} is too large to represent exactly`, expected: 'an integer below 2^53' };
   switch (keyword) {
     case 'additionalProperties':
       return unknownKey(violation.key!, schema, path);

@@ -5,23 +5,21 @@ const FRACTION = /^[-+]?(?:\.[0-9]+|[0-9]+(?:\.[0-9]*)?)(?:[eE][-+]?[0-9]+)?$/;
 const NON_FINITE = /^(?:[-+]?\.(?:inf|Inf|INF)|\.(?:nan|NaN|NAN))$/;
 
 /**
- * Parses an unquoted scalar according to the YAML 1.2 core schema. Integers that JavaScript would round are errors.
+ * Parses an unquoted scalar according to the YAML 1.2 core schema. An integer beyond 2^53 is a bigint.
  * `fraction` is true for a whole number written as a float.
  */
 export function parsePlainScalar(
   text: string,
   start: number,
   report: ReportYamlError,
-): { value: string | number | boolean | null; fraction?: boolean } {
+): { value: string | number | bigint | boolean | null; fraction?: boolean } {
   if (text === '' || text === '~' || /^(?:null|Null|NULL)$/.test(text)) return { value: null };
   if (/^(?:true|True|TRUE)$/.test(text)) return { value: true };
   if (/^(?:false|False|FALSE)$/.test(text)) return { value: false };
   if (INTEGER.test(text)) {
     // + 0 turns -0 into 0.
     const value = Number(text) + 0;
-    if (!Number.isSafeInteger(value))
-      report(start, `${text} is too large to represent exactly`, 'an integer below 2^53');
-    return { value };
+    return { value: Number.isSafeInteger(value) ? value : BigInt(text) };
   }
   if (NON_FINITE.test(text)) {
     report(start, `${text} is not a finite number`, 'a finite number');

@@ -40,14 +40,7 @@ test.each<[string, unknown]>([
 });
 
 test.each<[string, string[]]>([
-  [
-    '[9007199254740992, 1e999, .inf]',
-    [
-      '1: 9007199254740992 is too large to represent exactly',
-      '19: 1e999 is too large',
-      '26: .inf is not a finite number',
-    ],
-  ],
+  ['[9007199254740992, 1e999, .inf]', ['19: 1e999 is too large', '26: .inf is not a finite number']],
   ['{a: 1, a: 2, "a": 3}', ['7: duplicate key "a"', '13: duplicate key "a"']],
   ['{<<: [{a: 1}, 2]}', ['1: << can only merge maps']],
   ['[&x [1, *x], *y]', ['8: the alias *x refers to a value that contains it', '13: the anchor &y is not defined']],

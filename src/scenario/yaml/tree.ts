@@ -23,7 +23,7 @@ interface Positioned {
 
 export interface YamlScalar extends Positioned {
   kind: 'scalar';
-  value: string | number | boolean | null;
+  value: string | number | bigint | boolean | null;
   /** The source text. */
   text: string;
   /** True for a whole number written as a float, such as 1.0 or 1e3. */

@@ -1,3 +1,4 @@
+import { isExactNumber, isJsonContainer } from '../../support/exact-numbers.js';
 import { withPlaceholders } from '../../support/secret-placeholders.js';
 import { withPlanDigest } from '../plan-digest.js';
 import { parsePlainScalar } from './scalar.js';
@@ -45,6 +46,7 @@ export function formatFlow(value: unknown): string {
 
 /** Strings are unquoted only if YAML cannot read them as anything else. */
 function formatScalar(value: unknown): string {
+  if (isExactNumber(value)) return String(value);
   if (typeof value !== 'string') return JSON.stringify(value);
   const isPlain = /^[A-Za-z0-9][\w./ -]*$/.test(value) && !value.endsWith(' ');
   return isPlain && parsePlainScalar(value, 0, () => {}).value === value
@@ -53,7 +55,7 @@ function formatScalar(value: unknown): string {
 }
 
 function isMap(value: unknown): value is ScenarioFields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  return isJsonContainer(value) && !Array.isArray(value);
 }
 
 /**

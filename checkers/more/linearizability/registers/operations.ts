@@ -1,4 +1,3 @@
-import { unwrapLargeIntegers } from '../../../../src/history/json/exact-json.js';
 import { OBJECT_OP, type ObjectKind, type ObjectLog } from '../../../../src/history/object-log.js';
 import { tokenText, type ValueToken } from '../../../../src/history/transactions/tokens.js';
 import type { RegisterOp, RegisterValue } from './model.js';
@@ -35,7 +34,7 @@ export function registerOpAt(log: ObjectLog, index: number): RegisterOp {
 const SHOWN_TEXT = { max: 80, head: 15, tail: 40 };
 
 export function formatRegisterValue(kind: ObjectKind, value: RegisterValue): string {
-  if (value === null || kind !== 'map') return unwrapLargeIntegers(value ?? 'nil');
+  if (value === null || kind !== 'map') return value ?? 'nil';
   if (value.length <= SHOWN_TEXT.max) return JSON.stringify(value);
   const ends = `${value.slice(0, SHOWN_TEXT.head)}…${value.slice(-SHOWN_TEXT.tail)}`;
   return `${JSON.stringify(ends)} (${value.length} characters)`;

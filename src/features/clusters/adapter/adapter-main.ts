@@ -3,6 +3,7 @@ import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import { stripVTControlCharacters } from 'node:util';
+import { parseExactJson } from '../../../history/json/exact-json.js';
 import type { Message } from '../../../hosts/node-api/message.js';
 import { MAX_DEPTH, MAX_PAYLOAD, scanPayload } from '../../../run/relay/payload.js';
 import { assertOrThrow, locateFailedAssertion } from '../../../support/assertion-errors.js';
@@ -78,7 +79,7 @@ process.on('uncaughtException', (error) => {
   reportFailedAssertion(error);
 });
 
-const settings: AdapterSettings = JSON.parse(readFileSync(process.env.TOUCHSTONE_CLUSTER!, 'utf8'));
+const settings: AdapterSettings = parseExactJson(readFileSync(process.env.TOUCHSTONE_CLUSTER!, 'utf8'));
 const isNode = process.argv[2] !== 'cluster';
 Object.assign(process.env, settings.eventFiles);
 watchFetch();
@@ -251,7 +252,7 @@ async function serve(input: Message | ConsoleReply | (AdapterCall & { id: number
 
 createInterface({ input: process.stdin })
   .on('line', (line) =>
-    serve(JSON.parse(line)).catch((error: Error) => {
+    serve(parseExactJson(line)).catch((error: Error) => {
       console.error(error.message);
       process.exit(1);
     }),

@@ -40,7 +40,7 @@ test.each<[string, Adapter['invoke'], RegExp | undefined]>([
   ['a read without a value', () => {}, /with the field "value", but it returned undefined/],
   ['a long text', () => `${'x'.repeat(36)}hunter22`, /xhunter22'$/],
   ['an error without a code', () => ({ error: 'no' }), /as a code, .* returned \{ error: 'no' \}/],
-  ['a BigInt', () => ({ value: 1n }), /only JSON values/],
+  ['a cycle', () => ({ value: globalThis }), /only JSON values/],
   ['an undefined name', () => Promise.reject(new ReferenceError('x')), /^x \(adapter\.test\.[jt]s:\d+\)$/],
   ['a missing method', (connection) => Object(connection).fetchAll(), /fetchAll is not a function/],
   ['a response that is no list', () => JSON.parse('{}').map(Number), undefined],

@@ -11,6 +11,7 @@ import {
   UNMATCHED,
   WHOLE_RESULT,
 } from '../../../history/event.js';
+import { parseExactJson } from '../../../history/json/exact-json.js';
 import { isUpdate } from '../../../history/updates.js';
 import { isUsersFile, listStackFrames } from '../../../support/assertion-errors.js';
 import { addIfAbsent } from '../../../support/collections.js';
@@ -288,9 +289,9 @@ function toReply(
   );
   if (missing !== undefined) throw invalid(`an object with the field "${missing}"`);
   try {
-    return JSON.parse(JSON.stringify({ ...fields, text, type: `${type}_ok` }));
+    return parseExactJson(JSON.stringify({ ...fields, text, type: `${type}_ok` }));
   } catch {
-    throw invalid('only JSON values (convert a BigInt with Number)');
+    throw invalid('only JSON values');
   }
 }
 

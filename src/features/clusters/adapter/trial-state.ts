@@ -1,4 +1,5 @@
 import { appendFileSync, readFileSync } from 'node:fs';
+import { parseExactJson } from '../../../history/json/exact-json.js';
 import { combineStores } from '../stores/stores.js';
 import type { Adapter } from './adapter.js';
 import type { StateCall } from './api/adapter-protocol.js';
@@ -105,7 +106,7 @@ export async function loadTrialState(options: TrialStateOptions): Promise<TrialS
     async catchUp() {
       const missed = readFileSync(callsFile!, 'utf8').split('\n').slice(repeatedCount, -1);
       repeatedCount += missed.length;
-      for (const line of missed) repeating = repeating.then(() => execute(JSON.parse(line)));
+      for (const line of missed) repeating = repeating.then(() => execute(parseExactJson(line)));
       await repeating;
     },
   };

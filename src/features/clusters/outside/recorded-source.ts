@@ -1,3 +1,4 @@
+import { parseExactJson } from '../../../history/json/exact-json.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { maskPasswords } from '../../../support/redact.js';
 import { createEmptyOutsidePlan, type OutsidePlan } from '../faults/outside-plan.js';
@@ -15,7 +16,7 @@ export function maskOutsideSource(scenario: Scenario, source: unknown): unknown 
   const maskText = (_key: string, value: unknown) => (typeof value === 'string' ? maskPasswords(value) : value);
   return {
     ...rest,
-    ...(nodes && { nodes: JSON.parse(JSON.stringify(nodes, maskText)) }),
+    ...(nodes && { nodes: parseExactJson(JSON.stringify(nodes, maskText)) }),
     // Checkers read from this key that the nodes are only adapters, so a run with members has it too.
     outside: hideValues(outsideOf(scenario) ?? createEmptyOutsidePlan()),
   };

@@ -24,7 +24,7 @@ const declare = (fields: Partial<DeclaredRequest>): DeclaredRequest => ({
   ...{ method: 'POST', target: '/', port: 'http', headers: {}, consumed: [], retries: 0 },
   ...fields,
 });
-const LARGE = { $integer: '9007199254740993' };
+const LARGE = 9007199254740993n;
 
 describe('a request', () => {
   const scope = {
@@ -182,7 +182,7 @@ describe('over HTTP', () => {
     ['an empty reply', [[204]], { status: 204, body: null }],
     ['a text', [[404, { 'content-type': 'text/plain' }, '1.10']], { status: 404, body: '1.10' }],
     ['an error page', [[403, {}, '<html><style>p {}</style>\n<p>CSRF failed</p>']], { body: 'CSRF failed' }],
-    ['a large integer', [[200, {}, LARGE.$integer]], { body: LARGE }],
+    ['a large integer', [[200, {}, String(LARGE)]], { body: LARGE }],
     ['a moved path', [[307, { location: '/a/' }]], { body: { url: '/a/', sent: '{}' } }],
     ['a successful retry', [[503]], { status: 200 }],
     ['a refused retry', [[500], [409]], { code: 13, [HTTP_STATUS]: 500 }],

@@ -1,6 +1,7 @@
 import { WHOLE_RESULT } from '../../../history/event.js';
 import { parseExactJson } from '../../../history/json/exact-json.js';
 import { clipWireText } from '../../../history/secret-fields.js';
+import { isJsonContainer } from '../../../support/exact-numbers.js';
 import { truncateText } from '../../../support/format-text.js';
 import { ENVELOPE_FIELDS } from '../adapter/adapter.js';
 import { type DeclaredRequest, formatRequestValue } from '../adapter/api/requests.js';
@@ -69,7 +70,7 @@ export function toNatsResult(
     if (err) return toStatusResult(findErrorStatus(err), err);
     if (isDisposed || response !== undefined) reply = response ?? null;
   }
-  if (typeof reply !== 'object' || reply === null || Array.isArray(reply)) return { [WHOLE_RESULT]: reply };
+  if (!isJsonContainer(reply) || Array.isArray(reply)) return { [WHOLE_RESULT]: reply };
   const { error, ...fields } = reply as Fields;
   if ((error || fields.success === false) && fields.ok !== false) return toStatusResult(findErrorStatus(reply), reply);
   // The adapter protocol gives some names a meaning of its own. A reply that has one is also recorded whole, so that none is lost.

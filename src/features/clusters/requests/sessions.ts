@@ -9,8 +9,10 @@
  * In real time, the requests to each member are sent by a separate process. Every change is therefore appended to a
  * journal file, which all processes apply in the same order.
  */
+
 import { appendFileSync, closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { GIVEN_CLIENT } from '../../../history/event.js';
+import { parseExactJson } from '../../../history/json/exact-json.js';
 import { getOrCreate } from '../../../support/collections.js';
 import type { StateCall } from '../adapter/api/adapter-protocol.js';
 import type { SessionCookie } from './cookies.js';
@@ -75,7 +77,7 @@ export function createRequestSessions(journalFile?: string): RequestSessions {
     closeSync(file);
     // Another process may still be writing the last line.
     position += bytes.lastIndexOf('\n') + 1;
-    for (const line of bytes.toString().split('\n').slice(0, -1)) apply(JSON.parse(line));
+    for (const line of bytes.toString().split('\n').slice(0, -1)) apply(parseExactJson(line));
     return state;
   }
 

@@ -36,7 +36,9 @@ export function createModuleStore(load: () => Promise<unknown>, member: Member, 
     const tables = await call('dump');
     if (!isRecord(tables) || !Object.values(tables).every((rows) => Array.isArray(rows) && rows.every(isRecord)))
       throw new StoreError('"dump" must return lists of rows by name, such as {users: [{id: 1}]}');
-    const text = JSON.stringify(tables, (_, value) => (typeof value === 'bigint' ? String(value) : value));
+    const text = JSON.stringify(tables, function (this: Record<string, unknown>, key, value) {
+      return typeof this[key] === 'bigint' ? String(this[key]) : value;
+    });
     requireWithinLimit(text.length, MAX_SAVED_BYTES, 'bytes');
     return text;
   }

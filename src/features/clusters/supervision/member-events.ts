@@ -1,4 +1,5 @@
 import { type EventLine, INVARIANT_KINDS } from '../../../history/event.js';
+import { parseExactJson } from '../../../history/json/exact-json.js';
 import { MEMBER_MESSAGE_KINDS } from '../../../history/member-messages.js';
 import { scanPayload } from '../../../run/relay/payload.js';
 import { truncateText } from '../../../support/format-text.js';
@@ -67,7 +68,7 @@ export function createMemberEventReader(ports: MemberEventPorts): (lines: Iterab
         `wrote \`${truncateText(text, MAX_QUOTED_LENGTH)}\`, but each line must be a JSON object with a "kind", of at most ${MAX_MEMBER_EVENT_LENGTH} characters`,
       );
     for (const event of events) {
-      const fields = JSON.parse(event);
+      const fields = parseExactJson(event);
       const { kind } = fields;
       if (kind === 'lead' || kind === 'resign') {
         if (ports.sectionKinds?.includes(kind)) recordEvent(line, event, fields);
@@ -101,7 +102,7 @@ export function createMemberEventReader(ports: MemberEventPorts): (lines: Iterab
 function parseEvents(line: string): string[] | undefined {
   if (line.length > MAX_MEMBER_EVENT_LENGTH) return undefined;
   try {
-    const fields = JSON.parse(line);
+    const fields = parseExactJson(line);
     if (typeof fields !== 'object' || Array.isArray(fields)) return undefined;
     const events =
       typeof fields.kind === 'string'

@@ -1,8 +1,10 @@
 /** Takes the state that the nodes of a failure offer. The run is repeated for that, so that no other run pays, and no verdict can change. */
+
 import { lastRepliesOf } from '../../../../checkers/analysis/replies.js';
 import { violationsInReportOrder } from '../../../../checkers/core/violation-order.js';
 import type { RunExplainer } from '../../../app/run/run-report.js';
 import type { History } from '../../../history/history.js';
+import { parseExactJson } from '../../../history/json/exact-json.js';
 import { maskData } from '../../../history/output-masking.js';
 import type { NodeStates } from '../../../report/node-states.js';
 import { hasHostablePrograms } from '../../../run/launcher.js';
@@ -43,7 +45,7 @@ export function takeNodeStates(
         const code = run.codeOf(node!);
         const answer = code?.canAnswer?.('state') ? code.query!('state') : '';
         if (answer === '') return [];
-        return { node, ...(answer === undefined ? { error: 'it did not return' } : maskData(JSON.parse(answer))) };
+        return { node, ...(answer === undefined ? { error: 'it did not return' } : maskData(parseExactJson(answer))) };
       });
       if (nodes.length === 0) return undefined;
       return findFirstChangedEvent(history, run.readHistory(), event) === undefined ? { event, nodes } : undefined;

@@ -1,3 +1,4 @@
+import { mapJsonValues } from '../../../history/json/exact-json.js';
 import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { ddminAsync } from '../../../support/ddmin.js';
 import type { PlannedOperation, ShrinkCandidate } from './candidate.js';
@@ -168,7 +169,7 @@ function withoutNode(candidate: ShrinkCandidate, index: number): ShrinkCandidate
 
 /** Returns a deep copy in which every string that equals a key of `names` is replaced. */
 function substituteNames<Part>(part: Part, names: ReadonlyMap<string, string>): Part {
-  return JSON.parse(JSON.stringify(part), (_key, value) => names.get(value as string) ?? value);
+  return mapJsonValues(part, (value) => names.get(value as string) ?? value) as typeof part;
 }
 
 /**

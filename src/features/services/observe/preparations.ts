@@ -5,6 +5,7 @@ import { sourceOfReference } from '../../../history/references.js';
 import { clipWireText } from '../../../history/secret-fields.js';
 import type { NodeOutput } from '../../../hosts/sim/simulator.js';
 import { groupByKey } from '../../../support/collections.js';
+import { isExactNumber } from '../../../support/exact-numbers.js';
 import { clusterOf } from '../../clusters/adapter/api/members.js';
 import {
   isObserved,
@@ -331,7 +332,7 @@ function differsInResult(usual: ScriptTrace, other: ScriptTrace, { sharesMembers
  * text itself unless it has a digit and so may be an ID. `{id: 'b7', seats: 2}` gives ` {id,seats}`, `.id <id>` and `.seats 1`.
  */
 function outlineResult(value: unknown, path = ''): string[] {
-  if (typeof value === 'number') return [`${path} ${Math.sign(value)}`];
+  if (isExactNumber(value)) return [`${path} ${Math.sign(Number(value))}`];
   if (Array.isArray(value)) return outlineResult(value.length, path);
   if (typeof value !== 'object' || value === null) return [`${path} ${/\d/.test(String(value)) ? ID_OUTLINE : value}`];
   const fields = Object.entries(value).flatMap(([key, field]) => outlineResult(field, `${path}.${key}`));

@@ -1,4 +1,5 @@
 import type { System } from '../../../banks/system/system.js';
+import { parseExactJson } from '../../../history/json/exact-json.js';
 import { traitsOf } from '../../../history/traits.js';
 import type { ClientOperation } from '../../../run/clients/operation.js';
 import { didYouMean } from '../../../support/did-you-mean.js';
@@ -136,7 +137,7 @@ function parseInvocation(
 function parseValue(word: string, { type }: ArgumentSchema): unknown {
   if (type === 'string' && !word.startsWith('"')) return word;
   try {
-    return JSON.parse(word);
+    return parseExactJson(word);
   } catch {
     if (/^["[{]/.test(word)) throw promptLineError(`${word} is not valid JSON`);
     return word;

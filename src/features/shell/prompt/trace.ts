@@ -1,4 +1,5 @@
 import { type EventLine, NODE_KINDS } from '../../../history/event.js';
+import { parseExactJson } from '../../../history/json/exact-json.js';
 import { escapeTerminal } from '../../../report/escape.js';
 import { formatFields, formatTimestamp } from '../../../report/format.js';
 import { truncateText } from '../../../support/format-text.js';
@@ -60,7 +61,7 @@ function formatText(text = ''): string {
 function formatBody({ body = '{}' }: EventLine): string {
   const text = typeof body === 'string' ? body : Buffer.from(body).toString();
   try {
-    const { type: _type, kind: _kind, msg_id: _id, in_reply_to: _reply, clock, ...rest } = JSON.parse(text);
+    const { type: _type, kind: _kind, msg_id: _id, in_reply_to: _reply, clock, ...rest } = parseExactJson(text);
     return formatFields({ ...(clock !== undefined && { clock }), ...rest }, MAX_DETAIL_LENGTH);
   } catch {
     return formatText(text);

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { ADAPTER_NAME } from '../../../history/event.js';
+import { parseExactJson } from '../../../history/json/exact-json.js';
 import { recordedScenarioSource, scenarioProcesses } from '../../../run/header.js';
 import type { RecordedSimulation } from '../../../run/run-options.js';
 import type { Scenario } from '../../../scenario/scenario.js';
@@ -41,7 +42,7 @@ export function decodeRunRecording(stored: Uint8Array, scenario: Scenario): RunR
   if (isCertainlyValid(summary, FAILURE_SCHEMA)) return summary as RunRecording;
   if (!isCertainlyValid(summary, summarySchema(scenario))) return { problem: 'its outcome is malformed' };
   const header = splitJsonLine(history)[0] as { seed?: unknown; scenario?: unknown } | undefined;
-  const source = JSON.parse(JSON.stringify(recordedScenarioSource(scenario)));
+  const source = parseExactJson(JSON.stringify(recordedScenarioSource(scenario)));
   // The worker's history has placeholders for the secrets of the system file, and the worker may lack those of this shell.
   const isSameScenario = [source, withPlaceholders(source)].some((one) => isDeepStrictEqual(header?.scenario, one));
   if (header?.seed !== scenario.seed || !isSameScenario)

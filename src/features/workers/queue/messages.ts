@@ -1,3 +1,4 @@
+import { parseExactJson } from '../../../history/json/exact-json.js';
 import { isCertainlyValid } from '../../../support/schema-fast-path.js';
 import { JOB_ID_PATTERN } from './names.js';
 
@@ -107,7 +108,7 @@ export function encodeQueueJson(value: unknown): Uint8Array {
 /** Returns undefined if the bytes are missing or are not JSON. */
 export function decodeQueueJson(bytes: Uint8Array | undefined): unknown {
   try {
-    return bytes && JSON.parse(new TextDecoder().decode(bytes));
+    return bytes && parseExactJson(new TextDecoder().decode(bytes));
   } catch {
     return undefined;
   }

@@ -4,6 +4,7 @@ import { ensureOutputFile } from '../../../app/reports/output-kinds.js';
 import type { HostChoice } from '../../../app/run/host-choice.js';
 import { UsageError } from '../../../app/usage-error.js';
 import { describeSchemaError } from '../../../history/io/schema-error.js';
+import { parseExactJson } from '../../../history/json/exact-json.js';
 import { maskDocument } from '../../../history/output-masking.js';
 import { closedRecord } from '../../../support/closed-record.js';
 import { withErrorPath } from '../../../support/error-path.js';
@@ -111,7 +112,7 @@ function readJson(path: string): unknown {
   try {
     const chunks = readBounded(fd, MAX_FILE_BYTES);
     if (chunks === undefined) throw notAShardFile(path, `it is larger than ${formatByteLimit(MAX_FILE_BYTES)}`);
-    return JSON.parse(Buffer.concat(chunks).toString());
+    return parseExactJson(Buffer.concat(chunks).toString());
   } catch (error) {
     throw error instanceof SyntaxError ? notAShardFile(path, 'it is not JSON, or it is truncated') : error;
   } finally {

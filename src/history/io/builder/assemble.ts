@@ -1,5 +1,6 @@
 import type { Header } from '../../header.js';
 import type { History, Kind, Process } from '../../history.js';
+import { parseExactJson } from '../../json/exact-json.js';
 import type { NameTable } from '../parser/name-table.js';
 import { type TransactionIdTable, transactionIdOfKey } from '../parser/transaction-ids.js';
 import { type EventColumns, trimColumns } from './columns.js';
@@ -52,7 +53,7 @@ export function assembleHistory(parts: HistoryParts): History {
     bodyStart: texts.isSpilled ? () => 0 : (row) => bodyStart[row]!,
     bodyLength: (row) => bodyLength[row]!,
     bodyText,
-    body: (row) => (bodyLength[row]! > 0 ? JSON.parse(bodyText(row)) : {}),
+    body: (row) => (bodyLength[row]! > 0 ? parseExactJson(bodyText(row)) : {}),
     why: (row) => texts.why(row),
   };
 }

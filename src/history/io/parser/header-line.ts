@@ -5,6 +5,7 @@ import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { createAjv, isCertainlyValid } from '../../../support/schema-fast-path.js';
 import { validateGroups } from '../../groups.js';
 import { GROUPED_HISTORY_FORMAT, type Header, HISTORY_FORMAT } from '../../header.js';
+import { parseExactJson } from '../../json/exact-json.js';
 import { sliceText } from '../../json/field-scanner.js';
 import { migrateHeader } from '../../revision.js';
 import { LineError } from '../errors.js';
@@ -20,7 +21,7 @@ export function parseHeader(bytes: Uint8Array, from: number, to: number): Header
   const end = validateJsonValue(bytes, from);
   const text = sliceText(bytes, from, to);
   if (text.slice(end - from).trim() !== '') throw notAHistoryError();
-  const header = JSON.parse(text) as Header;
+  const header = parseExactJson(text) as Header;
   if (header.touchstone !== 'history') throw notAHistoryError();
   if (Number.isInteger(header.format) && header.format > GROUPED_HISTORY_FORMAT) {
     throw new LineError(

@@ -1,6 +1,7 @@
 import type { NewEvent } from '../../event.js';
 import type { Header } from '../../header.js';
 import type { History } from '../../history.js';
+import { parseExactJson } from '../../json/exact-json.js';
 import { lazyJsonFields, lazyJsonText } from '../../json/lazy-json.js';
 import type { Recorder } from '../../recorder.js';
 import { addScannedEvent, finishColumns } from '../builder/add-event.js';
@@ -92,8 +93,10 @@ function createBodyAccessors(events: readonly NewEvent[]): BodyAccessors {
     const body = events[row]?.body;
     if (body === undefined) return {};
     const isText = typeof body === 'string' || body instanceof Uint8Array;
-    parsed[row] = isText ? (JSON.parse(bodyText(row)) as Record<string, unknown>) : lazyJsonFields(body);
-    return parsed[row];
+    // A body with an estimated size has only safe integers.
+    const fields = isText || body.estimatedSize < 0 ? parseExactJson(bodyText(row)) : lazyJsonFields(body);
+    parsed[row] = fields;
+    return fields;
   }
   function bodyBytes(row: number): Uint8Array {
     if (row !== cachedRow) bytes = Buffer.from(bodyText(row));

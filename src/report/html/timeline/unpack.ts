@@ -1,3 +1,4 @@
+import { parseExactJson } from '../../../history/json/exact-json.js';
 import type { DescribableHistory } from '../../describe-event.js';
 import {
   EVENT_SEPARATOR,
@@ -28,6 +29,9 @@ export interface UnpackedHistory extends DescribableHistory, PackedMetadata {
   load(position: number): Promise<void>;
 }
 
+/** An older browser shows large numbers rounded. */
+const parseBody = 'rawJSON' in JSON ? parseExactJson : JSON.parse;
+
 export async function unpackHistory(root: Document): Promise<UnpackedHistory> {
   const blocks = (name: string) => [...root.querySelectorAll(`script[data-name=${name}]`)];
   const [contents, time, moneyAt, money, ...columns] = await Promise.all(
@@ -49,7 +53,7 @@ export async function unpackHistory(root: Document): Promise<UnpackedHistory> {
     ref: ref.map((distance, position) => (distance === 0 ? -1 : position - distance)),
     consumedAt: consumedAt.map((distance, position) => (distance === 0 ? -1 : position + distance)),
     receiptOf: (position) => (receipt[position]! < 0 ? Infinity : row[position]! + receipt[position]! / 2),
-    body: (position) => JSON.parse(bodyAndReason(position)[0] || '{}') as Record<string, unknown>,
+    body: (position) => parseBody(bodyAndReason(position)[0] || '{}') as Record<string, unknown>,
     why: (position) => JSON.parse(bodyAndReason(position)[1] ?? '""') as string,
     async load(position) {
       const block = Math.floor(position / EVENTS_PER_BLOCK);

@@ -1,3 +1,4 @@
+import { parseExactJson } from '../../../../history/json/exact-json.js';
 import type { MisspelledExport } from '../../../../history/member-output.js';
 import type { StoreChange } from '../../../../history/trial-events.js';
 import type { Body } from '../../../../hosts/node-api/message.js';
@@ -123,7 +124,7 @@ export type AdapterOutput = AdapterNotice | ({ adapter: 'reply'; id: number } & 
 /** Returns undefined for any other line, because a program that the adapter starts may write to the same pipe. */
 export function parseAdapterOutput(line: string): AdapterOutput | undefined {
   try {
-    return line.startsWith('{"adapter":') ? JSON.parse(line) : undefined;
+    return line.startsWith('{"adapter":') ? parseExactJson(line) : undefined;
   } catch {
     return undefined;
   }

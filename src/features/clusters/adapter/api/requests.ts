@@ -1,5 +1,3 @@
-import { unwrapLargeIntegers } from '../../../../history/json/exact-json.js';
-
 /** An operation with `http` or `nats`, as the loader hands it to the adapter. Its texts may have placeholders. */
 export interface DeclaredRequest {
   /** Absent for a request on NATS. */
@@ -99,7 +97,5 @@ export function fillRequestBody(
   return Object.fromEntries(Object.entries(template).map(([key, part]) => [fillKey(key), fillPart(part)]));
 }
 
-export const formatRequestJson = (value: unknown): string => unwrapLargeIntegers(JSON.stringify(value));
-
 export const formatRequestValue = (value: unknown): string =>
-  typeof value === 'string' ? value : formatRequestJson(value);
+  typeof value === 'string' ? value : JSON.stringify(value);

@@ -1,8 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { History } from '../../../../history/history.js';
-import { parseExactInteger, parseExactJson } from '../../../../history/json/exact-json.js';
+import { parseExactJson } from '../../../../history/json/exact-json.js';
 import { LogFormatError } from '../../../../history/logs/log-format-error.js';
 import type { LogSource } from '../../../../history/logs/source.js';
+import { isExactInteger } from '../../../../support/exact-numbers.js';
 import { type PlainOperation, readTranslatedLog } from './translated.js';
 import { namedWorkloadError } from './unsupported.js';
 
@@ -91,8 +92,8 @@ function translatePoll(consumer: Consumer, { at, invoke, ok }: PlainOperation): 
   const msgs = withExactOffsets(result);
   for (const [key, pairs] of Object.entries(typeof result === 'object' ? (result ?? {}) : {})) {
     for (const pair of Array.isArray(pairs) ? pairs : []) {
-      const offset = parseExactInteger(exactInteger(pair?.[0]));
-      if (offset === undefined) continue;
+      const offset = exactInteger(pair?.[0]);
+      if (!isExactInteger(offset)) continue;
       if (offset >= (positions.get(key) ?? 0)) positions.set(key, BigInt(offset) + 1n);
       consumer.lastProgress = ok.time;
     }

@@ -1,4 +1,6 @@
+import { parseExactJson } from '../../../../history/json/exact-json.js';
 import type { StoreChange } from '../../../../history/trial-events.js';
+import { isExactNumber } from '../../../../support/exact-numbers.js';
 import { generalizeIds } from '../../../clusters/traffic/message-pattern.js';
 
 /**
@@ -78,6 +80,8 @@ export function flattenReply(table: string, reply: unknown): ChangedRow {
 function listCells(given: unknown, column = '', position = ''): Cell[] {
   const value = parseEmbeddedJson(given);
   if (value === null || value === undefined) return [];
+  // As in a store's rows, a number that a double would round is text.
+  if (isExactNumber(value) && typeof value !== 'number') return [{ column, position, value: String(value) }];
   if (typeof value !== 'object') return [{ column, position, value: value as CellValue }];
   if (Array.isArray(value)) return value.flatMap((item, i) => listCells(item, column, `${position}[${i}]`));
   const below = (name: string) => (column === '' ? name : `${column}.${name}`);
@@ -92,7 +96,7 @@ function listCells(given: unknown, column = '', position = ''): Cell[] {
 export function parseEmbeddedJson(value: unknown): unknown {
   if (typeof value !== 'string' || !/^\s*[[{]/.test(value)) return value;
   try {
-    return JSON.parse(value);
+    return parseExactJson(value);
   } catch {
     return value;
   }

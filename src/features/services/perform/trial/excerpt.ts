@@ -2,6 +2,7 @@ import type { NewEvent } from '../../../../history/event.js';
 import type { Header } from '../../../../history/header.js';
 import { createRecorder } from '../../../../history/io/recorder/jsonl-recorder.js';
 import { memorySink } from '../../../../history/io/recorder/sinks.js';
+import { parseExactJson } from '../../../../history/json/exact-json.js';
 import { lazyJsonText } from '../../../../history/json/lazy-json.js';
 import type { ReferenceEvent } from '../../../../history/references.js';
 import type { TrialEvent } from '../../../../history/trial-events.js';
@@ -58,7 +59,7 @@ export function writeExcerpt(
 function renumberRows(event: NewEvent, renumber: (row: number) => number): NewEvent {
   const { v, k, body } = event;
   if (v !== 'run' || (k !== 'trial' && k !== 'reference')) return event;
-  const fields = JSON.parse(
+  const fields = parseExactJson(
     typeof body === 'string' ? body : lazyJsonText(body as Exclude<typeof body, Uint8Array | string | undefined>),
   );
   if (k === 'trial') {

@@ -1,0 +1,182 @@
+/**
+ * Numbers that keep all their digits. Each value has exactly one form, so `===`, Sets and templates work on all three:
+ *
+ * | Form | For | Example |
+ * |---|---|---|
+ * | number | a safe integer, and any decimal that a double prints back | 18.9 |
+ * | bigint | an integer beyond 2^53 | 9007199254740993 |
+ * | LongDecimal | a decimal with more digits than a double holds | 1700000000.123456789 |
+ *
+ * A number stands for the decimal that it prints as, so `addExact(0.1, 0.2)` is 0.3. The functions begin with the case of safe
+ * integers, which V8 inlines.
+ */
+
+export type ExactNumber = number | bigint | LongDecimal;
+
+/** TypeScript does not declare `JSON.rawJSON` yet. */
+export const toRawJson = (text: string): unknown => Object(JSON).rawJSON(text);
+
+/** Operators see the nearest double. Equal values are the same object. */
+export class LongDecimal {
+  static readonly #instances = new Map<string, WeakRef<LongDecimal>>();
+  static readonly #registry = new FinalizationRegistry<string>((text) => {
+    if (LongDecimal.#instances.get(text)?.deref() === undefined) LongDecimal.#instances.delete(text);
+  });
+
+  /** It is a field, so that even a plain copy differs from that of another value. */
+  readonly decimal: string;
+
+  private constructor(decimal: string) {
+    this.decimal = decimal;
+    Object.freeze(this);
+  }
+
+  static of(text: string): LongDecimal {
+    const known = LongDecimal.#instances.get(text)?.deref();
+    if (known !== undefined) return known;
+    const created = new LongDecimal(text);
+    LongDecimal.#instances.set(text, new WeakRef(created));
+    LongDecimal.#registry.register(created, text);
+    return created;
+  }
+
+  valueOf(): number {
+    return Number(this.decimal);
+  }
+
+  toString(): string {
+    return this.decimal;
+  }
+
+  toJSON(): unknown {
+    return toRawJson(this.decimal);
+  }
+}
+
+export function isExactNumber(value: unknown): value is ExactNumber {
+  return typeof value === 'number' || typeof value === 'bigint' || value instanceof LongDecimal;
+}
+
+export function isExactInteger(value: unknown): value is number | bigint {
+  return Number.isSafeInteger(value) || typeof value === 'bigint';
+}
+
+/** Whether a JSON value is an object or a list. */
+export function isJsonContainer(value: unknown): value is object {
+  return typeof value === 'object' && value !== null && !(value instanceof LongDecimal);
+}
+
+/** The value `units / 10^scale`. The scale is not negative. */
+interface Decimal {
+  units: bigint;
+  scale: number;
+}
+
+function parseDecimal(text: string): Decimal {
+  const [, whole, fraction = '', exponent = '0'] = /^(-?\d+)(?:\.(\d+))?(?:e(.+))?$/i.exec(text)!;
+  const scale = fraction.length - Number(exponent);
+  const units = BigInt(whole + fraction);
+  return scale < 0 ? { units: units * 10n ** BigInt(-scale), scale: 0 } : { units, scale };
+}
+
+function toDecimal(value: ExactNumber): Decimal {
+  return isExactInteger(value) ? { units: BigInt(value), scale: 0 } : parseDecimal(String(value));
+}
+
+const unitsAt = ({ units, scale }: Decimal, finer: number) => units * 10n ** BigInt(finer - scale);
+
+function isSameDecimal(a: Decimal, b: Decimal): boolean {
+  const scale = Math.max(a.scale, b.scale);
+  return unitsAt(a, scale) === unitsAt(b, scale);
+}
+
+/** A double prints back every decimal of this many significant digits. */
+const DOUBLE_DIGITS = 15;
+
+function fromDecimal({ units, scale }: Decimal): ExactNumber {
+  for (; scale > 0 && units % 10n === 0n; scale--) units /= 10n;
+  if (scale === 0) return Number.isSafeInteger(Number(units)) ? Number(units) : units;
+  const digits = String(units < 0n ? -units : units).padStart(scale + 1, '0');
+  const text = `${units < 0n ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
+  const double = Number(text);
+  return isFiniteExact(double) && isSameDecimal(toDecimal(double), { units, scale }) ? double : LongDecimal.of(text);
+}
+
+/** Parses a number of JSON. */
+export function parseExactNumber(text: string): ExactNumber {
+  const double = Number(text);
+  if (/^-?\d+$/.test(text)) return Number.isSafeInteger(double) ? double : BigInt(text);
+  // An exponent out of a double's range would take any amount of memory.
+  if (text === String(double) || double === 0 || !Number.isFinite(double)) return double;
+  const decimal = parseDecimal(text);
+  // C libraries print 0.1 as 0.10000000000000001.
+  const isShort = Number(double.toPrecision(DOUBLE_DIGITS)) === double && !Number.isInteger(double);
+  return isShort && isSameDecimal(decimal, parseDecimal(double.toPrecision(17))) ? double : fromDecimal(decimal);
+}
+
+export const isFiniteExact = (value: ExactNumber): boolean => typeof value !== 'number' || Number.isFinite(value);
+
+export function addExact(a: ExactNumber, b: ExactNumber): ExactNumber {
+  if (Number.isSafeInteger(a) && Number.isSafeInteger(b)) {
+    const sum = (a as number) + (b as number);
+    if (Number.isSafeInteger(sum)) return sum;
+  }
+  return addDecimals(a, b);
+}
+
+function addDecimals(a: ExactNumber, b: ExactNumber): ExactNumber {
+  if (!isFiniteExact(a) || !isFiniteExact(b)) return Number(a) + Number(b);
+  const [x, y] = [toDecimal(a), toDecimal(b)];
+  const scale = Math.max(x.scale, y.scale);
+  return fromDecimal({ units: unitsAt(x, scale) + unitsAt(y, scale), scale });
+}
+
+export function negateExact(value: ExactNumber): ExactNumber {
+  if (typeof value !== 'object') return -value;
+  return LongDecimal.of(value.decimal.startsWith('-') ? value.decimal.slice(1) : `-${value.decimal}`);
+}
+
+export const subtractExact = (a: ExactNumber, b: ExactNumber): ExactNumber => addExact(a, negateExact(b));
+
+export function sumExact(values: Iterable<ExactNumber>): ExactNumber {
+  let total: ExactNumber = 0;
+  for (const value of values) total = addExact(total, value);
+  return total;
+}
+
+export function isBelow(a: ExactNumber, b: ExactNumber): boolean {
+  return typeof a !== 'object' && typeof b !== 'object' ? a < b : Number(subtractExact(a, b)) < 0;
+}
+
+export const isPositive = (value: ExactNumber): boolean => isBelow(0, value);
+export const isNegative = (value: ExactNumber): boolean => isBelow(value, 0);
+export const minExact = (a: ExactNumber, b: ExactNumber): ExactNumber => (isBelow(b, a) ? b : a);
+export const maxExact = (a: ExactNumber, b: ExactNumber): ExactNumber => (isBelow(a, b) ? b : a);
+export const absExact = (value: ExactNumber): ExactNumber => (isNegative(value) ? negateExact(value) : value);
+
+/** An amount in terms of which others are integers, so that a search can use plain arithmetic. */
+export interface CommonUnit {
+  size: ExactNumber;
+  /** Returns how many units a finite value has, rounded down. */
+  count(value: ExactNumber): bigint;
+  times(count: number | bigint): ExactNumber;
+}
+
+/** Returns the greatest common divisor of the finite values: 0.1 for 20, 0.2 and 0.7. It is 1 if all are 0. */
+export function findCommonUnit(values: readonly ExactNumber[]): CommonUnit {
+  const decimals = [...new Set(values)].filter(isFiniteExact).map(toDecimal);
+  const scale = decimals.reduce((finest, one) => Math.max(finest, one.scale), 0);
+  let units = 0n;
+  for (const one of decimals) for (let rest = unitsAt(one, scale); rest !== 0n;) [units, rest] = [rest, units % rest];
+  units = units < 0n ? -units : units || 1n;
+  return {
+    size: fromDecimal({ units, scale }),
+    count(value) {
+      const decimal = toDecimal(value);
+      const finest = Math.max(scale, decimal.scale);
+      const [dividend, divisor] = [unitsAt(decimal, finest), unitsAt({ units, scale }, finest)];
+      return dividend / divisor - (dividend % divisor < 0n ? 1n : 0n);
+    },
+    times: (count) => fromDecimal({ units: units * BigInt(count), scale }),
+  };
+}
