@@ -1,0 +1,138 @@
+import { type Architecture, type Blueprint, EXTRAS, type HostKind, hasOperation, isService } from './blueprint.js';
+import { type Choices, createChoices } from './choices.js';
+import { chooseOperations } from './choose-operations.js';
+
+type Data = Blueprint['data'];
+
+const DATA_WEIGHTS: Record<Data, number> = {
+  ...{ ledger: 30, register: 14, map: 8, set: 8, counter: 8, queue: 4, transactions: 7 },
+  ...{ lock: 6, lease: 5, broadcast: 5, snapshots: 5 },
+};
+
+const ONE_COPY = { single: 4, primary: 4, failover: 1 };
+const ANY_ARCHITECTURE = { ...ONE_COPY, shards: 2, replicas: 6, causal: 3 };
+
+const ARCHITECTURES: Record<Data, Partial<Record<Architecture, number>>> = {
+  ledger: { ...ANY_ARCHITECTURE, shards: 1, causal: 1 },
+  register: ANY_ARCHITECTURE,
+  map: ANY_ARCHITECTURE,
+  set: ANY_ARCHITECTURE,
+  counter: ANY_ARCHITECTURE,
+  queue: { ...ONE_COPY, shards: 2 },
+  transactions: ONE_COPY,
+  lock: { peers: 1 },
+  lease: { peers: 1 },
+  broadcast: { peers: 1 },
+  snapshots: { peers: 1 },
+};
+
+const OWN_NAMES: Record<string, string> = {
+  ...{ want: 'queued', enter: 'locked', leave: 'unlocked', stored: 'saved', token: 'fence', lock: 'door.name' },
+  ...{ deliver: 'shown', chat: 'line', coins: 'cash', marker: 'flag', record: 'frozen', channel: 'drained' },
+};
+
+const SESSION_CHECKS = ['read-your-writes', 'monotonic-reads', 'causal-order'];
+/** These compare only the reads at one node, so they hold without a session token. */
+const PREFIX_CHECKS = ['monotonic-writes', 'writes-follow-reads'];
+
+/** Returns the correct system of a seed. */
+export function chooseBlueprint(seed: number): Blueprint {
+  const choices = createChoices(seed);
+  const data = choices.weighted('data', DATA_WEIGHTS);
+  const architecture = choices.weighted('architecture', ARCHITECTURES[data] as Record<Architecture, number>);
+  const host = chooseHost(choices, architecture);
+  const hasLag = architecture === 'replicas' || architecture === 'causal';
+  const hasSession = hasLag
+    ? choices.chance('session', 0.65)
+    : architecture === 'primary' && choices.chance('session', 0.2);
+  const isSlowToStart = choices.chance('slow start', 0.3);
+  const startMs = isSlowToStart ? choices.oneOf('start', [300, 3000, 12_000, 60_000]) : 0;
+  const delaysInit = host === 'stdio' && choices.chance('late init', 0.5);
+  const hasOwnNames = choices.chance('own event names', 0.6);
+  const draft: Blueprint = {
+    data,
+    architecture,
+    host,
+    ...chooseNodeCounts(choices, architecture, host),
+    ...chooseOperations(choices, data, architecture),
+    checks: [],
+    tolerates: chooseTolerances(choices, data, host),
+    ...(hasSession && { session: choices.oneOf('session field', ['session', 'seenUpTo', 'meta.context']) }),
+    names: Object.fromEntries(Object.entries(OWN_NAMES).map(([name, own]) => [name, hasOwnNames ? own : name])),
+    has: Object.fromEntries(EXTRAS.map((extra) => [extra, choices.chance(extra, 0.5)])) as Blueprint['has'],
+    seen: choices.oneOf('seen', architecture === 'peers' ? ['before', 'after'] : ['before', 'after', 'never']),
+    timerMs: choices.oneOf('timer', [1, 5, 20, 100, 500, 3000, 20_000, 60_000]),
+    warmUpMs: delaysInit ? 0 : startMs,
+    initDelayMs: delaysInit ? startMs : 0,
+  };
+  return { ...draft, ...chooseChecks(choices, draft) };
+}
+
+function chooseHost(choices: Choices, architecture: Architecture): HostKind {
+  const services = architecture === 'single' ? 2 : 0;
+  return choices.weighted('host', {
+    inside: 12,
+    stdio: 5,
+    nats: 1,
+    'http-service': services,
+    'nats-service': services,
+  });
+}
+
+function chooseNodeCounts(choices: Choices, architecture: Architecture, host: HostKind): Pick<Blueprint, 'nodeCounts'> {
+  if (isService(host)) return {};
+  if (architecture === 'single') return { nodeCounts: [1] };
+  if (architecture === 'failover') return { nodeCounts: [3] };
+  const nodeCounts = choices.oneOf('node counts', [undefined, [3], [3], [2], [2, 3], [3, 5]]);
+  return nodeCounts === undefined ? {} : { nodeCounts };
+}
+
+function chooseTolerances(choices: Choices, data: Data, host: HostKind): Blueprint['tolerates'] {
+  if (isService(host)) return { crashes: choices.chance('crashes', 0.5), loss: choices.chance('loss', 0.5) };
+  const possible: Partial<Record<Data, string[]>> = {
+    lock: ['reordering'],
+    lease: ['reordering'],
+    broadcast: ['reordering', 'duplication'],
+    snapshots: [],
+  };
+  const faults = possible[data] ?? ['loss', 'duplication', 'reordering', 'crashes'];
+  return Object.fromEntries(faults.filter((fault) => choices.chance(fault, 0.4)).map((fault) => [fault, true]));
+}
+
+function chooseChecks(choices: Choices, draft: Blueprint): Pick<Blueprint, 'checks' | 'consistency'> {
+  if (draft.data === 'broadcast') return { checks: [choices.oneOf('checks', ['causal-order', 'causal-delivery'])] };
+  const checks = choices.someOf('checks', listValidChecks(draft), 0.4);
+  if (draft.data !== 'ledger' || choices.chance('no level', 0.6)) return { checks };
+  return { checks: choices.chance('default checks', 0.4) ? [] : checks, consistency: levelOf(draft) };
+}
+
+/** The strongest consistency level of a ledger. */
+function levelOf({ architecture, session }: Blueprint): string {
+  if (architecture === 'replicas') return session === undefined ? 'serializable' : 'sequential';
+  if (architecture === 'causal') return session === undefined ? 'eventual' : 'read-your-writes';
+  return 'linearizable';
+}
+
+/** Lists the checks that a system satisfies, and that its operations support. */
+function listValidChecks(draft: Blueprint): string[] {
+  const { data, architecture, session } = draft;
+  if (data === 'lock' || data === 'lease') return ['mutual-exclusion'];
+  if (data === 'snapshots') return ['snapshot-consistency', 'money-conservation'];
+  const hasLag = architecture === 'replicas' || architecture === 'causal';
+  const hasOneOrder = architecture !== 'causal';
+  // The results of a counter or a queue do not show which updates they reflect.
+  const showsUpdates =
+    data !== 'counter' && data !== 'queue' && !(hasOperation(draft, 'append') && hasOperation(draft, 'put', 'delete'));
+  const isValid: Record<string, boolean> = {
+    linearizability: !hasLag && ['ledger', 'register', 'map', 'queue'].includes(data),
+    serializability: hasOneOrder && (data === 'ledger' || data === 'transactions'),
+    'money-conservation': data === 'ledger',
+    'snapshot-consistency': hasOneOrder && hasOperation(draft, 'balances'),
+    set: data === 'set',
+    counter: data === 'counter',
+    'replica-agreement': architecture !== 'single' && data !== 'queue' && data !== 'transactions',
+  };
+  for (const check of SESSION_CHECKS) isValid[check] = showsUpdates && (!hasLag || session !== undefined);
+  for (const check of PREFIX_CHECKS) isValid[check] = showsUpdates && hasLag;
+  return Object.keys(isValid).filter((check) => isValid[check]);
+}

@@ -1,0 +1,183 @@
+/**
+ * Every architecture but `failover`. Each update has an *owner*, which executes it and logs it as an entry. Other nodes forward
+ * requests to the owner. If the architecture has copies, the owner sends its entries to the others after a delay, and a node
+ * serves reads itself once it has what the client's token names. Nothing leaves a node before its log is durable.
+ */
+
+import { createWriteAheadLog } from '../../../../../src/banks/common/paxos/write-ahead-log.js';
+import type { Body } from '../../../../../src/hosts/node-api/message.js';
+import type { NodeContext } from '../../../../../src/hosts/node-api/program.js';
+import { sum } from '../../../../../src/support/numbers.js';
+import { type Blueprint, isRead } from '../blueprint.js';
+import {
+  type Clock,
+  type Command,
+  GIVE_UP_MS,
+  listNodes,
+  type Outcome,
+  repeatUntil,
+  type StartService,
+} from './service.js';
+import { createStateMachine, keyOf } from './state-machine.js';
+
+interface Entry {
+  origin: string;
+  /** The origin's clock before this entry. */
+  after: Clock;
+  command: Command;
+}
+
+const ENTRIES_PER_MESSAGE = 200;
+
+export const startReplica: StartService = (node, system, balances) => {
+  const { architecture, sabotage, timerMs } = system;
+  const hasCopies = architecture === 'replicas' || architecture === 'causal';
+  const log = openLog(node, system, balances);
+  const send = (dest: string, body: Body) => log.whenDurable(() => node.send(dest, body));
+  const mayLose = system.tolerates.loss === true || system.tolerates.crashes === true;
+  const sendUntil = (isDone: () => boolean, action: () => void) =>
+    mayLose ? repeatUntil(node, timerMs, isDone, action) : action();
+  const forwarded = new Map<string, (outcome: Outcome) => void>();
+  const acknowledged = new Map(node.peers.map((peer) => [peer, 0]));
+  let waiting: { token: Clock; resume: () => void }[] = [];
+  let isFlushPlanned = false;
+
+  function ownerOf(command: Command): string {
+    if (architecture === 'causal' || (hasCopies && isRead(command.kind))) return node.id;
+    const nodes = listNodes(node);
+    const hash = architecture === 'shards' ? sum([...keyOf(command)].map((letter) => letter.codePointAt(0)!)) : 0;
+    return nodes[hash % nodes.length]!;
+  }
+
+  function executeHere(command: Command, respond: (outcome: Outcome) => void): void {
+    const outcome = log.execute(command);
+    const token = { ...command.token };
+    for (const [origin, count] of Object.entries(log.clock)) token[origin] = Math.max(token[origin] ?? 0, count);
+    log.whenDurable(() => respond({ ...outcome, token }));
+    if (!isRead(command.kind)) planFlush();
+  }
+
+  function planFlush(): void {
+    if (!hasCopies || isFlushPlanned) return;
+    isFlushPlanned = true;
+    node.after(timerMs, () => {
+      isFlushPlanned = false;
+      for (const peer of node.peers) flushTo(peer);
+    });
+  }
+
+  /** Only the latest flush to a peer is repeated, because it includes all earlier ones. */
+  const flushes = new Map<string, { count: number }>();
+
+  function flushTo(peer: string): void {
+    const flush = { count: log.own.length };
+    let start = flushes.get(peer)?.count ?? 0;
+    flushes.set(peer, flush);
+    sendUntil(
+      () => flushes.get(peer) !== flush || acknowledged.get(peer)! >= flush.count,
+      () => {
+        sendEntries(peer, start);
+        start = 0;
+      },
+    );
+  }
+
+  function sendEntries(peer: string, start: number): void {
+    for (let i = Math.max(start, acknowledged.get(peer)!); i < log.own.length; i += ENTRIES_PER_MESSAGE)
+      send(peer, { type: 'entries', entries: log.own.slice(i, i + ENTRIES_PER_MESSAGE) });
+  }
+
+  function execute(command: Command, respond: (outcome: Outcome) => void): void {
+    const owner = ownerOf(command);
+    if (owner !== node.id) return forward(owner, command, respond);
+    const { token = {} } = command;
+    if (!hasCopies || sabotage === 'ignores the session' || log.covers(token)) return executeHere(command, respond);
+    waiting.push({ token, resume: () => executeHere(command, respond) });
+    sendUntil(
+      () => log.covers(token),
+      () => {
+        for (const peer of node.peers) if ((token[peer] ?? 0) > (log.clock[peer] ?? 0)) send(peer, { type: 'pull' });
+      },
+    );
+  }
+
+  function forward(owner: string, command: Command, respond: (outcome: Outcome) => void): void {
+    forwarded.set(command.id, respond);
+    sendUntil(
+      () => !forwarded.has(command.id),
+      () => send(owner, { type: 'forward', command }),
+    );
+    if (sabotage === 'has a split brain')
+      node.after(GIVE_UP_MS, () => forwarded.delete(command.id) && executeHere(command, respond));
+  }
+
+  if (log.own.length > 0) planFlush();
+  return {
+    execute,
+    handlers: {
+      forward({ src, body }) {
+        const command = body.command as Command;
+        executeHere(command, (outcome) => node.send(src, { type: 'outcome', id: command.id, outcome }));
+      },
+      outcome({ body }) {
+        forwarded.get(body.id as string)?.(body.outcome as Outcome);
+        forwarded.delete(body.id as string);
+      },
+      pull: ({ src }) => sendEntries(src, 0),
+      entries({ src, body }) {
+        log.receive(body.entries as Entry[]);
+        send(src, { type: 'acknowledge', count: log.clock[src] ?? 0 });
+        const ready = waiting.filter(({ token }) => log.covers(token));
+        waiting = waiting.filter((one) => !ready.includes(one));
+        for (const { resume } of ready) resume();
+      },
+      acknowledge: ({ src, body }) =>
+        void acknowledged.set(src, Math.max(acknowledged.get(src)!, body.count as number)),
+    },
+  };
+};
+
+/** A node's data, with the entries that led to it. */
+function openLog(node: NodeContext, system: Blueprint, balances: Record<string, number>) {
+  const machine = createStateMachine(system, balances);
+  const entries: Entry[] = [];
+  const own: Entry[] = [];
+  const clock: Clock = {};
+  /** The entries that wait for earlier ones, by origin and number. */
+  const early = new Map<string, Entry>();
+  const wal = system.tolerates.crashes ? createWriteAheadLog<Entry>(node.disk, () => entries) : undefined;
+  const ignoresOthers = system.sabotage === 'has a replica that never applies' && node.id === listNodes(node).at(-1);
+  const covers = (token: Clock) => Object.entries(token).every(([origin, count]) => (clock[origin] ?? 0) >= count);
+
+  function apply(entry: Entry): Outcome {
+    const { origin, after, command } = entry;
+    entries.push(entry);
+    if (origin === node.id) own.push(entry);
+    clock[origin] = (after[origin] ?? 0) + 1;
+    if (ignoresOthers && origin !== node.id) return {};
+    // An entry's clock has a greater sum than that of each entry before it.
+    return machine(command, `${String(sum(Object.values(after))).padStart(9, '0')} ${origin}`);
+  }
+
+  function append(entry: Entry): Outcome {
+    wal?.append(entry);
+    return apply(entry);
+  }
+
+  const findNext = () =>
+    node.peers.map((peer) => early.get(`${peer} ${clock[peer] ?? 0}`)).find((entry) => entry && covers(entry.after));
+
+  wal?.recovered.forEach(apply);
+  return {
+    own,
+    clock,
+    covers,
+    whenDurable: (action: () => void) => (wal === undefined ? action() : wal.whenDurable(action)),
+    execute: (command: Command) =>
+      isRead(command.kind) ? machine(command) : append({ origin: node.id, after: { ...clock }, command }),
+    receive(received: Entry[]): void {
+      for (const entry of received) early.set(`${entry.origin} ${entry.after[entry.origin] ?? 0}`, entry);
+      for (let next = findNext(); next !== undefined; next = findNext()) append(next);
+    },
+  };
+}

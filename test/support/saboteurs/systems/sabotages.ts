@@ -1,0 +1,62 @@
+/**
+ * The bugs that a generated system can have. A sabotage applies only if it breaks something that the system's file claims: a
+ * store that lists only `monotonic-reads` may lose writes.
+ */
+
+import { type Blueprint, hasOperation, type SabotageName } from './blueprint.js';
+import { createChoices } from './choices.js';
+
+/** Whether the file lists one of these checks. A ledger without any has the first. */
+const lists = ({ checks }: Blueprint, ...wanted: string[]) =>
+  wanted.some((check) => (checks.length === 0 ? check === 'money-conservation' : checks.includes(check)));
+
+const isOneOf = ({ architecture }: Blueprint, ...architectures: Blueprint['architecture'][]) =>
+  architectures.includes(architecture);
+
+/** Whether the checks account for the effect of each update. */
+const countsUpdates = (system: Blueprint) =>
+  !isOneOf(system, 'peers') &&
+  (lists(system, 'money-conservation', 'linearizability', 'set', 'counter') ||
+    (system.data === 'ledger' && lists(system, 'serializability')));
+
+const findsLoss = (system: Blueprint) =>
+  countsUpdates(system) ||
+  (!isOneOf(system, 'peers') && system.data !== 'ledger' && lists(system, 'read-your-writes', 'causal-order'));
+
+const hasSums = (system: Blueprint) => countsUpdates(system) && ['ledger', 'counter'].includes(system.data);
+
+/** Whether each sabotage applies to a system. */
+const SABOTAGES: Record<SabotageName, (system: Blueprint) => boolean> = {
+  'stores nothing': findsLoss,
+  'drops an update': findsLoss,
+  'applies an update twice': (system) =>
+    hasSums(system) ||
+    (countsUpdates(system) && hasOperation(system, 'append', 'enqueue')) ||
+    system.data === 'snapshots',
+  'books a retry again': (system) =>
+    hasSums(system) && system.operations[0]!.args.tx !== null && system.data === 'ledger',
+  // A counter that only ever adds 1 cannot get that far in a test.
+  'has sums of 32 bits': (system) => hasSums(system) && system.operations[0]!.args.delta !== 1 && !system.hasDecimals,
+  'has a replica that never applies': (system) =>
+    isOneOf(system, 'replicas', 'causal') && lists(system, 'replica-agreement'),
+  'ignores the session': (system) =>
+    isOneOf(system, 'replicas', 'causal') && lists(system, 'read-your-writes', 'monotonic-reads', 'causal-order'),
+  'leaves a key locked': (system) => system.data === 'lock' || !isOneOf(system, 'peers'),
+  'has a split brain': (system) =>
+    system.data === 'lock' || (isOneOf(system, 'primary', 'shards', 'replicas') && countsUpdates(system)),
+  'forgets at a restart': (system) => system.tolerates.crashes === true && findsLoss(system),
+  'skips a message': (system) =>
+    system.data === 'broadcast' || (system.data === 'snapshots' && lists(system, 'snapshot-consistency')),
+  'invents a message': (system) => system.data === 'broadcast',
+  'reuses a fencing token': (system) => system.data === 'lease',
+  'loses an update to a race': (system) => system.data === 'transactions' && lists(system, 'serializability'),
+};
+
+export function listSabotages(system: Blueprint): SabotageName[] {
+  return (Object.keys(SABOTAGES) as SabotageName[]).filter((name) => SABOTAGES[name](system));
+}
+
+/** Returns the system with one of the sabotages that apply to it. */
+export function sabotageBlueprint(system: Blueprint, seed: number): Blueprint {
+  return { ...system, sabotage: createChoices(seed).oneOf('sabotage', listSabotages(system)) };
+}
