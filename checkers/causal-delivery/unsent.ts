@@ -24,18 +24,18 @@ export function checkUnsentMessages(
   if (unsent.length === 0) return;
   const { history } = findings;
   const sends = Array.from(rowsOfKind(history, 'relay', 'send')).filter((row) => messageOf[row] === row);
-  const valueOf = (row: number, field: string) => readNamedField(history.body(row), field);
+  const fieldOf = (row: number, field: string) => readNamedField(history.body(row), field);
   const senderField = id.find(
-    (field) => sends.length > 0 && sends.every((row) => valueOf(row, field) === nodeAt(history, row)),
+    (field) => sends.length > 0 && sends.every((row) => fieldOf(row, field) === nodeAt(history, row)),
   );
   const unexplained = [...groupByKey(unsent, (row) => nodeAt(history, row))].flatMap(([node, rows]) => {
     let spare = countUpdatesAt(history, node) - sends.filter((row) => nodeAt(history, row) === node).length;
-    const mayBeOwn = (row: number) => senderField === undefined || valueOf(row, senderField) === node;
+    const mayBeOwn = (row: number) => senderField === undefined || fieldOf(row, senderField) === node;
     return rows.filter((row) => !(mayBeOwn(row) && spare-- > 0));
   });
   for (const row of unexplained.slice(0, MAX_LISTED_VIOLATIONS)) {
     const node = nodeAt(history, row);
-    const values = id.map((field) => valueOf(row, field));
+    const values = id.map((field) => fieldOf(row, field));
     const name = truncateText(id.map((field, i) => `${field} ${JSON.stringify(values[i])}`).join(' and '), 80);
     const observed = `${node} delivered a message with ${name}`;
     const carrier = findOtherCarrier(history, messageOf, row, values);

@@ -22,6 +22,7 @@ import {
 } from './levels.js';
 import { checkOpenBankIsolation } from './open-bank.js';
 import { checkReadUncommitted } from './read-uncommitted.js';
+import { checkRegisters, mayHaveRegisters } from './registers.js';
 import { reportAnomaly } from './report-anomaly.js';
 import type { IsolationResult } from './result.js';
 import { noCertificate } from './result.js';
@@ -71,7 +72,20 @@ function check(history: History, options: Record<string, unknown>, timeLimit?: T
   const requested = LEVEL_ALIASES[String(options.level ?? 'serializable')] ?? 'serializable';
   if ('unsupported' in transactions && isOpenBank(history.header))
     return checkOpenBankIsolation(history, requested, options.sufficient as SelectableLevel | undefined, timeLimit);
-  if ('unsupported' in transactions) return unsupportedFindings(serializability, transactions.unsupported);
+  const checkAll = (all: Transactions) => checkTransactions(history, all, requested, options, timeLimit);
+  if (requested === 'causal' && mayHaveRegisters(history)) return checkRegisters(history, serializability, checkAll);
+  return 'unsupported' in transactions
+    ? unsupportedFindings(serializability, transactions.unsupported)
+    : checkAll(transactions);
+}
+
+function checkTransactions(
+  history: History,
+  transactions: Transactions,
+  requested: SelectableLevel,
+  options: Record<string, unknown>,
+  timeLimit?: TimeBudget,
+): Findings {
   const level = transactions.hasRealTime ? requested : (LEVEL_WITHOUT_REAL_TIME[requested] ?? requested);
   const steps = timeLimit?.seconds && timeLimit.seconds * STEPS_PER_SECOND;
   const budget = createSearchBudget(steps, undefined, timeLimit?.isOver);

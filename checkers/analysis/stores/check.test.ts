@@ -39,6 +39,12 @@ const HISTORIES: Readonly<Record<string, readonly [verdicts: string, calls: stri
   'fail-own-cas-missing': ['F.-.F', 'c2 put x 1; c1 cas x 1 2; c1 get x 1'],
   'fail-own-write-in-transaction': ['F---F', 'c1 txn [["w","x",1],["r","x",null]]'],
   'fail-start-value-after-write': ['F---F', 'c1 put x 7; c1 get x 0'],
+  'unknown-only-deletes': ['-----', 'c1 put y 1; c1 delete x; c1 get x null; c1 get x null'],
+  'pass-returned-to-a-repeated-value': [
+    '-.--.',
+    'c1 put x 1; c2 put x 2; c3 put x 1; c4 get x 1; c4 get x 2; c4 get x 1',
+  ],
+  'fail-returned-to-a-value': ['-F--.', 'c1 put x 1; c2 put x 2; c3 get x 1; c3 get x 2; c3 get x 1'],
   'fail-went-back': ['-F--F', 'c1 put x 1; c2 get x 1; c2@n2 get x null'],
   'fail-went-back-from-unknown-write': ['-F--F', 'c1 put? x 1; c2 get x 1; c2 get x null'],
   'fail-writes-reordered': ['-FF-F', 'c1 put x 1; c1 put x 2; c2 get x 2; c2 get x 1'],

@@ -28,7 +28,8 @@ import { linkReads, type StoreLinks } from './links.js';
 import type { StoreLog } from './log.js';
 import { isStoreOperation, type RecordedStore, readRecordedStore } from './recorded.js';
 import { createResolver } from './resolve.js';
-import { findUnnamedKey } from './unnamed-keys.js';
+import { findReturnedValues } from './returns.js';
+import { describeUnnamedKey, findUnnamedKey } from './unnamed-keys.js';
 
 /** Whether the history has operations on a store, and no accounts. */
 export const isStoreHistory = oncePerHistory((history): boolean => {
@@ -47,8 +48,17 @@ export function checkStore(history: History, checker: Pick<Checker, 'name' | 'ru
     holds: `satisfies ${guarantee}`,
     fails: `violates ${guarantee}`,
   };
-  const check = (key: object, create: () => StoreAnalysis) =>
-    checkAnalysis(getOrCreate(analysesOf(history), key, create), guarantee);
+  return checkStoreLogs(history, checker, property, (analysis) => checkAnalysis(analysis, guarantee));
+}
+
+/** Calls `checkOne` for the store's log, and for its other interpretations if the initial values are not known. */
+export function checkStoreLogs(
+  history: History,
+  checker: Pick<Checker, 'name' | 'rules' | 'needs'>,
+  property: Parameters<typeof checkInterpretations>[2],
+  checkOne: (analysis: StoreAnalysis) => Findings,
+): Findings {
+  const check = (key: object, create: () => StoreAnalysis) => checkOne(getOrCreate(analysesOf(history), key, create));
   const objects = objectLogOf(history);
   if (objects?.kind === 'register' || objects?.kind === 'map') {
     // Only Knossos takes a successful read of nil for an unknown result, and it has no session checks.
@@ -117,7 +127,16 @@ function checkAnalysis(analysis: StoreAnalysis, guarantee: ClientGuarantee): Fin
       'unstated-assumption',
     );
   const resolution = analysis.resolve(guarantee, MAX_LISTED_VIOLATIONS);
-  if (resolution.is === 'violated') {
+  const mayReturn =
+    guarantee === 'monotonic-reads' && (resolution.is !== 'violated' || 'cycle' in resolution.refutation);
+  const returned = mayReturn ? findReturnedValues(links, MAX_LISTED_VIOLATIONS) : [];
+  if (returned.length > 0) {
+    const unnamedKey = findUnnamedKey(history, links, returned, ({ first }) => links.source[first]);
+    if (unnamedKey !== undefined)
+      findings.unjudged(rules.stale, 'ambiguous', describeUnnamedKey(unnamedKey.field), 'unstated-assumption');
+    for (const reads of unnamedKey?.others ?? returned)
+      findings.violation(rules.stale, ...explainer.explainReturn(reads));
+  } else if (resolution.is === 'violated') {
     const { refutation, isGuessed } = resolution;
     const note = isGuessed ? ' Values repeat, but every other choice of their writes has a violation too.' : '';
     if ('cycle' in refutation) {
@@ -126,7 +145,7 @@ function checkAnalysis(analysis: StoreAnalysis, guarantee: ClientGuarantee): Fin
       else leaveToCausalOrder(summary);
     } else {
       const { graph, anomalies } = refutation;
-      const unnamedKey = isConvertedLog(history) ? undefined : findUnnamedKey(history, graph, anomalies);
+      const unnamedKey = findUnnamedKey(history, links, anomalies, ({ newer }) => graph.operation[newer]);
       if (unnamedKey !== undefined)
         findings.unjudged(rules.stale, 'ambiguous', describeUnnamedKey(unnamedKey.field), 'unstated-assumption');
       // If values repeat, the proof also rests on other choices of their writes, whose anomalies may be due to the key.
@@ -164,10 +183,6 @@ function checkAnalysis(analysis: StoreAnalysis, guarantee: ClientGuarantee): Fin
     );
   const counts = { pairs: analysis.counts[guarantee], operations: log.count, sessions: log.sessions };
   return { ...findings.done(counts), needs: { pairs: STORE_NEEDS[guarantee] } };
-}
-
-function describeUnnamedKey(field: string): string {
-  return `a read misses a write with another "${field}", which may be part of the key. If it is the key, add "rename: {key: ${field}}" to the operations, and call it "key" under "args"`;
 }
 
 /** The writes of a key behind which a session's reads must not fall. */

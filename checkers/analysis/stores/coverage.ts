@@ -64,7 +64,7 @@ export function findOlderReads(links: StoreLinks): Partial<Record<'written' | 'r
   return found;
 }
 
-/** Counts the occurrences of STORE_NEEDS. */
+/** Counts the occurrences of STORE_NEEDS. A key that never got another value than its initial one shows nothing. */
 export function countComparisons(links: StoreLinks): Record<ClientGuarantee, number> {
   const { log, source, access } = links;
   const { first, kind, version, keyOf, session } = log;
@@ -72,6 +72,10 @@ export function countComparisons(links: StoreLinks): Record<ClientGuarantee, num
   /** For each slot: the latest session that wrote its key, and that saw a write of it. */
   const [writtenBy, seenBy] = [0, 1].map(() => new Int32Array(slots).fill(-1));
   const [hasWritten, hasObserved] = [0, 1].map(() => new Uint8Array(log.sessions));
+  const isChanged = new Uint8Array(log.keys);
+  for (let i = 0; i < kind.length; i++)
+    if (kind[i] !== ACCESS.read && (kind[i] !== ACCESS.write || !log.isStartValue(version[i])))
+      isChanged[keyOf[version[i]]] = 1;
   let ownReads = 0;
   let repeatedReads = 0;
   let secondWrites = 0;
@@ -82,6 +86,7 @@ export function countComparisons(links: StoreLinks): Record<ClientGuarantee, num
     let link = links.first[operation];
     for (let i = first[operation]; i < first[operation + 1]; i++) {
       const slot = own * stride + keyOf[version[i]];
+      if (isChanged[keyOf[version[i]]] === 0) continue;
       if (kind[i] !== ACCESS.read) {
         secondWrites += hasWritten[own];
         writesAfterReads += hasObserved[own];
@@ -93,7 +98,7 @@ export function countComparisons(links: StoreLinks): Record<ClientGuarantee, num
       if (writtenBy[slot] === own) ownReads++;
       if (seenBy[slot] === own) repeatedReads++;
       for (; link < links.first[operation + 1] && access[link] <= i; link++) {
-        if (source[link] === FROM_START) continue;
+        if (source[link] === FROM_START || isChanged[keyOf[version[access[link]]]] === 0) continue;
         hasObserved[own] = 1;
         seenBy[slot] = own;
         observations++;

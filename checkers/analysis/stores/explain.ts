@@ -8,6 +8,7 @@ import type { OlderRead } from './coverage.js';
 import type { StoreLinks } from './links.js';
 import { ACCESS } from './log.js';
 import { findOverwriteChain } from './resolve.js';
+import type { ReturnedValue } from './returns.js';
 
 /** A longer chain is shown without its middle. */
 const MAX_STEPS = 14;
@@ -131,6 +132,18 @@ export function createStoreExplainer(history: History, links: StoreLinks, nodeOf
       const observed = `${formatRead(read, 'returned', log.valueName(log.version[read]))} (event ${log.end[owner[read]]})`;
       const known = log.session[newer] === log.session[owner[read]] ? 'made' : 'read';
       return `${observed}, although ${clientOf(owner[read])} had ${known} the later write ${formatCall(writeOf(newer, link))}.`;
+    },
+    explainReturn(reads: ReturnedValue): Explanation {
+      const [first, middle, last] = [reads.first, reads.link, reads.last].map((link) => access[link]);
+      const [left, other] = [first, middle].map((read) => log.valueName(log.version[read]));
+      const write = writeOf(links.source[reads.first], reads.first);
+      return [
+        `${formatRead(last, 'returned', left)}, although ${clientOf(owner[last])} had read ${left} and then ${other} before. Only ${formatOwned(write)} wrote ${left}, so one of these reads went back.`,
+        writeStep(write),
+        step(formatRead(first, 'returns', left), ...rowsOf(owner[first])),
+        step(formatRead(middle, 'returns', other), ...rowsOf(owner[middle])),
+        failingStep(formatRead(last, 'returns', `${left} again`), ...rowsOf(owner[last])),
+      ];
     },
     explainCycle(cycle: LinkChain, sources: Int32Array): Explanation {
       const write = writeOf(sources[cycle[0]], cycle[0]);

@@ -39,14 +39,8 @@ export function createResolver(links: StoreLinks, nodeOf: NodeOfOperation) {
     };
   }
 
-  function withGuesses(sources: Int32Array): Int32Array {
-    const guessed = sources.slice();
-    for (const [i, { first, end }] of links.choices.entries())
-      if (sources[first] === UNRESOLVED) guessed.fill(guesses[i], first, end);
-    return guessed;
-  }
-
   const guesses = guessSources(links);
+  const withGuesses = (sources: Int32Array) => withLikeliestSources(links, sources, guesses);
   const refuteCertain = prepare(links.source);
   let refuteGuessed: typeof refuteCertain | undefined;
 
@@ -84,6 +78,18 @@ export function createResolver(links: StoreLinks, nodeOf: NodeOfOperation) {
     if (limit.steps >= 0) return { is: 'violated', refutation: likeliest, isGuessed: true };
     return { is: 'ambiguous', link: findOpenChoice(links.choices, links.source, likeliest).first };
   };
+}
+
+/** Returns the sources with a guess for each that is unresolved. */
+export function withLikeliestSources(
+  links: StoreLinks,
+  sources = links.source,
+  guesses = guessSources(links),
+): Int32Array {
+  const guessed = sources.slice();
+  for (const [i, { first, end }] of links.choices.entries())
+    if (sources[first] === UNRESOLVED) guessed.fill(guesses[i], first, end);
+  return guessed;
 }
 
 function guessSources({ choices }: StoreLinks): number[] {

@@ -78,6 +78,21 @@ function listViolated(operations: readonly Operation[], shape: Shape, sources: n
   const readBefore = (b: number) => ids.filter((a) => inSession(a, b)).flatMap((a) => sources[a]);
   const violated = new Set<ClientGuarantee>();
   for (const r of ids.filter((one) => operations[one].isRead)) {
+    const sameKey = ids.filter(
+      (a) => inSession(a, r) && operations[a].isRead && operations[a].key === operations[r].key,
+    );
+    const hasLeft = (a: number) => sameKey.some((b) => b > a && operations[b].value !== operations[r].value);
+    const isOnlyWrite = (w: number) => sources[r][0] === w && shape !== 'set' && shape !== 'list';
+    const writers = ids.filter(
+      (w) =>
+        w < r &&
+        !operations[w].isRead &&
+        operations[w].key === operations[r].key &&
+        operations[w].value === operations[r].value,
+    );
+    const isWrittenOnce = writers.length === 1 && isOnlyWrite(writers[0]) && operations[r].value !== null;
+    if (isWrittenOnce && sameKey.some((a) => sources[a][0] === writers[0] && hasLeft(a)))
+      violated.add('monotonic-reads');
     const seenHere = ids
       .filter((a) => (a === r || inSession(a, r)) && operations[a].at === operations[r].at)
       .flatMap((a) => sources[a]);

@@ -10,7 +10,10 @@ import {
 import { transactionsOf } from '../../../src/history/transactions/from-history.js';
 import { MICRO_OP, TX_OUTCOME } from '../../../src/history/transactions/model.js';
 import { tokenText } from '../../../src/history/transactions/tokens.js';
+import { finalDisagreementsOf } from '../../analysis/final-disagreements.js';
 import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
+import { MIN_ATTEMPTS } from '../../analysis/thresholds.js';
+import { unchangedStateOf } from '../../analysis/unchanged-state.js';
 import { readRecordedObjects } from '../../more/linearizability/recorded-objects.js';
 
 /**
@@ -18,7 +21,7 @@ import { readRecordedObjects } from '../../more/linearizability/recorded-objects
  * Either the guarantee allows reads of any age, as weak isolation levels do, or no read could have shown a write.
  */
 export interface UnseenWrites {
-  of: 'transactions' | 'offsets' | 'objects';
+  of: 'transactions' | 'offsets' | 'objects' | 'state';
   /** The reads that began after a write to their key was acknowledged. A write of the initial value does not count. */
   reads: number;
   /** How many of `reads` were final reads. */
@@ -52,8 +55,16 @@ export function findUnseenWrites(history: History, kinds: readonly string[]): Un
     return unseen?.reads ? unseen : undefined;
   }
   const log = objectLogOf(history) ?? readCheckedObjects(history);
+  if (log === undefined) return findUnchangedReplicas(history);
   // Every operation on a lock depends on its state, and none returns it.
-  return log && log.kind !== 'mutex' ? countMisses(history, 'objects', accessesOfObjects(log)) : undefined;
+  return log.kind !== 'mutex' ? countMisses(history, 'objects', accessesOfObjects(log)) : undefined;
+}
+
+/** With few reads, updates may have undone each other unseen. That only leaves the check itself unexercised. */
+function findUnchangedReplicas(history: History): UnseenWrites | undefined {
+  const isCompared = history.header.checks.some(({ name }) => name === 'replica-agreement');
+  const { reads = 0 } = (isCompared && finalDisagreementsOf(history).compared > 0 && unchangedStateOf(history)) || {};
+  return reads >= MIN_ATTEMPTS ? { of: 'state', reads, finalReads: 0 } : undefined;
 }
 
 function countMisses(history: History, of: UnseenWrites['of'], accesses: Accesses): UnseenWrites | undefined {

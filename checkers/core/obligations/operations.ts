@@ -253,6 +253,7 @@ const NO_WRITE_SEEN: Readonly<Record<UnseenWrites['of'], string>> = {
   transactions: "no read saw another transaction's write",
   offsets: 'no listing returned a committed offset',
   objects: 'no read saw a write',
+  state: 'no read saw an update change the state',
 };
 
 function requireVisibleWrites({ history, exercise: { unseenWrites, operations } }: RunFacts): Obligation[] {

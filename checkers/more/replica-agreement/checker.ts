@@ -13,6 +13,7 @@ import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
 import { ownershipTimelineOf } from '../../analysis/ownership.js';
 import { postingKeyOf, type ReportedPosting, reportedBlocksOf, reportedPostingsOf } from '../../analysis/postings.js';
 import { formatTransferRequest, transferRequestsOf } from '../../analysis/transfer-requests.js';
+import { unchangedStateOf } from '../../analysis/unchanged-state.js';
 import { findWriteNotIn, parseWriteSet, writeSetContains, writeStreamsOf } from '../../analysis/write-set.js';
 import { type Checker, type Findings, livenessRules, safetyRules } from '../../core/checker.js';
 import { faultImpactOf } from '../../core/exercise/faults.js';
@@ -51,7 +52,11 @@ function check(history: History): Findings {
   ) {
     const findings = createFindings(history);
     requireEachReplica(findings, 'final-reads');
-    return findings.done({ comparisons: checkFinalReads(findings) + checkForks(findings).comparisons });
+    const compared = checkFinalReads(findings);
+    const blocks = checkForks(findings).comparisons;
+    if (compared > 0 && blocks === 0 && unchangedStateOf(history) !== undefined)
+      findings.miss({ why: 'no read shows that an update changed the state', settings: { workload: {} } });
+    return findings.done({ comparisons: compared + blocks });
   }
   if (spec.transit !== undefined || (spec.observation !== 'chain' && spec.writeSets === undefined)) {
     const why =

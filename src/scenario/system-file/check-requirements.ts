@@ -56,6 +56,7 @@ const STORE: Way = {
     withMeanings([...STORE_UPDATES, ...(hasCounter ? [] : ['add'])], ['read', 'get']).holds(spec, meanings),
   advice: 'operations that mean write and read',
 };
+const REGISTERS = withMeanings(['write', 'put', 'cas'], ['read', 'get']);
 const TRANSACTIONS = withMeanings(['txn']);
 
 /** These banks have operations and events that the checks know by other means. */
@@ -96,12 +97,13 @@ function listWaysOfModel(model: unknown): readonly Way[] | undefined {
 /** Returns what a system file must add for a built-in checker to work, or undefined if nothing is known to be missing. */
 export function findUnmetRequirement(
   checker: string,
-  { model }: Record<string, unknown>,
+  { model, level }: Record<string, unknown>,
   { spec, operations }: Pick<System, 'spec' | 'operations'>,
 ): string | undefined {
   if (checker === 'linearizability' && model === undefined)
     return 'a model, as in {linearizability: {model: register}}';
-  const ways = checker === 'linearizability' ? listWaysOfModel(model) : WAYS_BY_CHECK[checker];
+  const listed = checker === 'linearizability' ? listWaysOfModel(model) : WAYS_BY_CHECK[checker];
+  const ways = checker === 'serializability' && level === 'causal' ? [...listed!, REGISTERS] : listed;
   const names = Object.keys(operations);
   const meanings = names.map((name) => meaningWithTotals(spec, name));
   const hasCounter = names.some((name, i) => meanings[i] === 'add' && 'delta' in listArguments(operations[name]!));

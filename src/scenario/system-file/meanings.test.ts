@@ -109,3 +109,27 @@ test('an inherited operation keeps the keys that the file does not set', () => {
   const { request } = renamed.operations.balance as SingleRequestOperation;
   expect(request(draw(renamed, 'balance'), 'c1-1', {})).toEqual({ type: 'balance', id: expect.any(String) });
 });
+
+test.each(['{oneOf: [x, y, z]}', '{int: [10, 12]}', '{text: [user-, {int: [0, 1]}]}', '{const: only}'])(
+  'the operations of a store share the keys %s, whichever of them names those',
+  (keys) => {
+    const names = ['write', 'read', 'delete', 'cas'];
+    for (const owner of names) {
+      const define = (name: string) =>
+        `  my-${name}: {means: ${name}${name === owner ? `, args: {key: ${keys}}` : ''}}\n`;
+      const system = load(`checks: [causal-order]\noperations:\n${names.map(define).join('')}`);
+      const keysOf = (name: string) =>
+        new Set(Array.from({ length: 60 }, (_, i) => draw(system, `my-${name}`, i + 1).key));
+      for (const name of names) expect(keysOf(name)).toEqual(keysOf(owner));
+    }
+  },
+);
+
+test('an operation keeps its own keys, and the others get all of them', () => {
+  const system = load(
+    'operations: {a: {means: write, args: {key: {const: x}}}, b: {means: delete, args: {key: {const: y}}}, c: {means: read}}',
+  );
+  const keysOf = (name: string) =>
+    [...new Set(Array.from({ length: 30 }, (_, i) => draw(system, name, i + 1).key))].sort();
+  expect(['a', 'b', 'c'].map(keysOf)).toEqual([['x'], ['y'], ['x', 'y']]);
+});

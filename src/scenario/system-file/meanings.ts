@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { operationsReadBy } from '../../../checkers/analysis/operation-fields.js';
 import type { System } from '../../banks/system/system.js';
 import type { SystemSpec } from '../../history/header.js';
@@ -22,14 +23,12 @@ type Definitions = Record<string, OperationDefinition>;
 
 const KEY = { int: [0, 2] };
 const SMALL_VALUE = { int: [0, 4] };
-const MICRO_OPERATION = { anyOf: [{ tuple: [{ const: 'r' }, KEY, null] }, { tuple: [{ const: 'w' }, KEY, 'unique'] }] };
 
 /** The generator of each argument of the vocabulary, unless `chooseGenerator` knows better. */
 const GENERATORS: Readonly<Fields> = {
   ...{ tx: 'tx', from: 'account', to: 'otherAccount', account: 'account', amount: 'amount', legs: 'legs' },
-  ...{ key: KEY, value: 'unique', element: 'unique', message: 'unique', delta: { int: [1, 5] } },
+  ...{ value: 'unique', element: 'unique', message: 'unique', delta: { int: [1, 5] } },
   snapshot: { text: ['s', 'unique'] },
-  ops: { list: { of: MICRO_OPERATION } },
 };
 
 const INTEGER = { type: 'integer' };
@@ -187,7 +186,32 @@ function mentions({ args = {}, rename = {}, template }: OperationDefinition, arg
 
 const mentionsKey = (definition: OperationDefinition) => mentions(definition, 'key');
 
-function chooseGenerator({ written, checks, document }: MeaningScope, means: string, argument: string): unknown {
+/**
+ * Returns the generator for the operations of a store that name no keys of their own: the keys of those that do, or else a read
+ * would never meet a write. A generator that never repeats a value cannot be shared.
+ */
+function chooseKeys(scope: MeaningScope): unknown {
+  const generators = Object.entries(scope.written).flatMap(([name, definition]) => {
+    const { key } = Object(definition.args);
+    const isOfStore = vocabularyEntryOf(findMeaning(scope, name, definition) ?? '')?.args.includes('key');
+    return isOfStore && key !== undefined && key !== null && !neverRepeats(key) ? [key] : [];
+  });
+  const distinct = generators.filter((one, i) => i === generators.findIndex((other) => isDeepStrictEqual(one, other)));
+  return distinct.length > 1 ? { anyOf: distinct } : (distinct[0] ?? KEY);
+}
+
+function neverRepeats(generator: unknown): boolean {
+  const { text } = Object(generator);
+  return generator === 'unique' || generator === 'tx' || (Array.isArray(text) && text.some(neverRepeats));
+}
+
+function chooseGenerator(scope: MeaningScope, means: string, argument: string): unknown {
+  const { written, checks, document } = scope;
+  if (argument === 'key') return chooseKeys(scope);
+  if (argument === 'ops') {
+    const access = (kind: string, value: unknown) => ({ tuple: [{ const: kind }, chooseKeys(scope), value] });
+    return { list: { of: { anyOf: [access('r', null), access('w', 'unique')] } } };
+  }
   // A step need not name the only account.
   const [first, ...others] = Object.keys(document.accounts ?? {});
   if (argument === 'account' && first !== undefined && first !== 'perNode' && others.length === 0)

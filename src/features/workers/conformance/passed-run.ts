@@ -78,7 +78,7 @@ const EXERCISE_SCHEMA = closedRecord(
     afterFaults: closedRecord(countsOf('operations', 'finalReads')),
     afterRecovery: closedRecord(countsOf('operations', 'finalReads')),
     unseenWrites: closedRecord({
-      of: { enum: ['transactions', 'offsets', 'objects'] },
+      of: { enum: ['transactions', 'offsets', 'objects', 'state'] },
       ...countsOf('reads', 'finalReads'),
     }),
     finalReads: closedRecord(
