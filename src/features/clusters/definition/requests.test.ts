@@ -87,14 +87,14 @@ test('an operation overrides the defaults, and clients wait for all its attempts
   expect(() => load(operation, 'requests: {timeout: 4s}\nlimits: {timeout: 5s}')).toThrow('would give up');
 });
 
-test('a call that may be repeated needs its group, and strict takes "errors"', () => {
+test('a call that may be repeated needs its group, and strict is true or false', () => {
   const loadCompare = (text: string) => load('http: GET /', `compare: {${text}}`).spec.compare;
-  expect(loadCompare('strict: errors, repeatable: ["billing POST /send", "billing *"]')).toEqual({
-    strict: 'errors',
+  expect(loadCompare('strict: true, repeatable: ["billing POST /send", "billing *"]')).toEqual({
+    strict: true,
     repeatable: ['billing POST /send', 'billing *'],
   });
   expect(() => loadCompare('repeatable: ["POST /send"]')).toThrow(/not the name of a call/);
-  expect(() => loadCompare('strict: error')).toThrow(/errors/);
+  expect(() => loadCompare('strict: errors')).toThrow(/true or false/);
 });
 
 test('the value of a secret header is masked', () => {

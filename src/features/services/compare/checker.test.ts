@@ -101,7 +101,8 @@ describe('findings', () => {
     expect(checkModelTrial(serially, { ...PAID, changes: [credit(5), ...extra] }, { restarted }).verdict).toBe(verdict);
   });
 
-  test.each([undefined, false, 'errors', true] as const)(
+  // An older history may have `errors`.
+  test.each([undefined, false, 'errors', true] as (boolean | undefined)[])(
     'a server error under conflict fails with strict: %s',
     (strict) => {
       const settings = strict === undefined ? {} : { strict };

@@ -22,8 +22,8 @@ const COMPARE_SCHEMA: GrammarSchema = {
         ),
         strict: {
           description:
-            '`true` also fails a harmless second success, and the times and counts that a failed attempt leaves. `errors` is the same as `false`.',
-          enum: [true, false, 'errors'],
+            '`true` also fails a harmless second success, and the times and counts that a failed attempt leaves.',
+          type: 'boolean',
           default: false,
         },
       },
