@@ -10,8 +10,8 @@ export interface CompareSettings {
   ignore?: string[];
   allow?: string[];
   repeatable?: string[];
-  /** Only `true` has an effect. */
-  strict?: boolean | 'errors';
+  /** An older history may have another value, which means false. */
+  strict?: boolean;
 }
 
 /** The body of the event `trial`: one observation of the state after a trial or a serial run. */
@@ -101,6 +101,8 @@ export interface TrialTest {
   index: number;
   /** Such as `crash after COMMIT`. All trials of one test share it. */
   name: string;
+  /** Set if its two requests do not race. The second gets a fault, and comes before the background work of the first. */
+  isEarlyFault?: true;
 }
 
 export const TRIAL_OUTCOMES = ['acknowledged', 'refused', 'not-found', 'error', 'timeout'] as const;

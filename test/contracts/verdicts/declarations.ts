@@ -169,7 +169,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   ['scenario', ['effect'], 'trials'],
   ['scenario.trials', ['effect'], 'races breaks'],
   ['scenario.trials.races', ['effect'], 'follows'],
-  ['scenario.trials', 'setting', 'reads readsAfter wait crashes keeps brief first fresh maxSteps'],
+  ['scenario.trials', 'setting', 'reads readsAfter wait crashes keeps earlyFaults brief first fresh maxSteps'],
   [under('scenario.trials', 'races breaks reads readsAfter'), 'setting', 'client at do'],
   ['system.operations.NAME.args.NAME', ['effect'], 'from'],
   ['system', ['effect'], 'operations'],

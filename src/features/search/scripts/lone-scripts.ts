@@ -70,7 +70,7 @@ export function scriptAlone(inputs: ScriptContext, name: string, preparation?: P
   const preparing = [
     ...writes,
     ...(writes.length > 0 && prepared !== undefined ? [{ wait: prepared }] : []),
-    ...prepare([name], preparation?.after),
+    ...pacePreparation(prepare([name], preparation?.after), preparation),
   ];
   const requests = targets.map((at) => request(name, at));
   const isRepeated = !isRead && isOwnOperation(inputs, name) && isDeepStrictEqual(requests[0].do, requests[1].do);
@@ -92,6 +92,11 @@ export function scriptAlone(inputs: ScriptContext, name: string, preparation?: P
   };
 }
 
+/** Takes the entries of a preparation, which end with a wait, and removes that wait if the update must come at once. */
+export function pacePreparation(entries: object[], preparation: Preparation | undefined): object[] {
+  return preparation?.isPrompt ? entries.slice(0, -1) : entries;
+}
+
 /**
  * Returns whether the user's system file defines the operation. The operations of a built-in system need no search for
  * states or arguments, because their generators already choose good ones.
@@ -106,7 +111,7 @@ export function isObserved({ observed }: ScriptContext, name: string): boolean {
 }
 
 /** Returns the updates and the reads of the workload's mix, without those that belong to an optional feature. */
-export function listScriptedOperations({ pilot: { workload, definition } }: ScriptContext) {
+export function listScriptedOperations({ pilot: { workload, definition } }: Pick<ScriptContext, 'pilot'>) {
   const required = Object.entries(workload!.mix).filter(([name]) => definition.operations[name].feature === undefined);
   return splitMix(Object.fromEntries(required), definition.operations);
 }

@@ -7,6 +7,8 @@ export interface Preparation {
   after: readonly string[];
   /** Chooses the arguments: 0 gives each the lowest value of its range, and a number just below 1 the highest. */
   choice?: number | undefined;
+  /** Set if the update works only before the background work of the last one in `after`, so that no wait may come between them. */
+  isPrompt?: boolean | undefined;
 }
 
 /** Whether a second user can repeat the preparation of an update with the `same` arguments as the first, with `other` ones, or not at all. */

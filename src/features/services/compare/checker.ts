@@ -20,7 +20,7 @@ import { listChangedPaths } from './state/states.js';
 import {
   formatWaiver,
   hasTrials,
-  listEarlyOnlyUpdates,
+  listUnfaultedEarlyUpdates,
   type TrialResult,
   type TrialResults,
   trialResultsOf,
@@ -101,7 +101,7 @@ export const compare: Checker = {
       ...(results.borrowedRuns && { borrowedRuns: results.borrowedRuns }),
     });
     const { bookkeeping, varying } = serial;
-    const unfaulted = listEarlyOnlyUpdates(results).map(
+    const unfaulted = listUnfaultedEarlyUpdates(results).map(
       ({ update, source }) => `faults in ${update} before the background work of ${source}`,
     );
     const omissions = [

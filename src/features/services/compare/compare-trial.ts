@@ -1,5 +1,6 @@
 import type { TrialEvent, TrialRequest } from '../../../history/trial-events.js';
 import { groupByKey } from '../../../support/collections.js';
+import { isRaceTrial, listTestedRequests } from '../model/trials.js';
 import { classifyServerError, findReplyAnomaly, type MatchedRun } from './compare-replies.js';
 import { isExpiringKey, isResidue } from './judgments/residue.js';
 import { LINK_TABLE } from './noise/id-links.js';
@@ -75,7 +76,7 @@ function listCompleteOrders(requests: readonly TrialRequest[]): TrialRequest[][]
  * and only a part of what the abandoned one does alone.
  */
 export function mayNeedRetry(trial: TrialEvent, serial: SerialRuns): boolean {
-  if (trial.requests.length === 1) return true;
+  if (!isRaceTrial(trial)) return true;
   const abandoned = trial.requests.find(({ outcome }) => outcome === 'timeout');
   const other = trial.requests.find(isAcknowledged);
   const [whole] = abandoned ? serial.find([abandoned]).map(serial.stateOf) : [];
@@ -103,11 +104,20 @@ function listChanges(changed: readonly ChangedRow[]): { rows: string[]; cells: s
   };
 }
 
+/**
+ * Returns the serial runs of an order, including the early ones. An update with an early fault is refused in the usual run. The replies
+ * after a fault are not compared, so that run must not excuse an update that was acknowledged.
+ */
+function findRunsOf(trial: TrialEvent, serial: SerialRuns, order: readonly TrialRequest[]): TrialEvent[] {
+  const mustSucceed = trial.test?.isEarlyFault && trial.requests.every(isAcknowledged);
+  return serial.findWithEarly(order).filter(({ requests }) => !mustSucceed || requests.every(isAcknowledged));
+}
+
 /** Returns the serial runs that have the same state as a trial. */
 function findMatches(trial: TrialEvent, serial: SerialRuns, orders = listAllowedOrders(trial.requests)): MatchedRun[] {
   const hasSameState = (run: TrialEvent) => serial.differenceOf(trial, run).length === 0;
   return orders.flatMap((order) =>
-    serial.findWithEarly(order).flatMap((run) => (hasSameState(run) ? { order, run } : [])),
+    findRunsOf(trial, serial, order).flatMap((run) => (hasSameState(run) ? { order, run } : [])),
   );
 }
 
@@ -128,7 +138,7 @@ export function findAnomaly(observations: readonly TrialEvent[], serial: SerialR
     one === final || (!isAfterResend(one) && listUnfinishedJobs(one, serial).length === 0);
   const matches = observations.filter(counts).flatMap((one) => findMatches(one, serial));
   if (matches.length === 0) return classifyWrongState(observations, serial);
-  return observations[0].requests.length < 2 ? undefined : findReplyAnomaly(observations[0], matches, serial);
+  return isRaceTrial(observations[0]) ? findReplyAnomaly(observations[0], matches, serial) : undefined;
 }
 
 /**
@@ -143,7 +153,7 @@ export function findAnomaly(observations: readonly TrialEvent[], serial: SerialR
  */
 function classifyWrongState(observations: readonly TrialEvent[], serial: SerialRuns): Anomaly {
   const { requests } = observations[0];
-  const isRace = requests.length > 1;
+  const isRace = isRaceTrial(observations[0]);
   const resent = observations.find(isAfterResend);
   const isCompleted = resent !== undefined && findMatches(resent, serial, listCompleteOrders(requests)).length > 0;
   if (isCompleted && mayNeedRetry(findFinalObservation(observations), serial)) return 'needs-retry';
@@ -172,7 +182,9 @@ export function findResidue(
   orders = listAllowedOrders(trial.requests),
 ): ChangedRow[] | undefined {
   if (!isResidueTolerated(trial, serial)) return undefined;
-  const differences = orders.flatMap(serial.findWithEarly).map((run) => serial.differenceOf(trial, run));
+  const differences = orders
+    .flatMap((order) => findRunsOf(trial, serial, order))
+    .map((run) => serial.differenceOf(trial, run));
   return differences.find((rows) => isResidue(rows, serial.stateOf(trial)));
 }
 
@@ -184,7 +196,7 @@ export function findResidue(
 export function findMissingResidue(trial: TrialEvent, serial: SerialRuns): ChangedRow[] | undefined {
   if (!trial.losesAwaitedStep || !trial.requests.every(isAcknowledged)) return undefined;
   if (!isResidueTolerated(trial, serial)) return undefined;
-  for (const run of serial.find(trial.requests)) {
+  for (const run of findRunsOf(trial, serial, trial.requests)) {
     // `isResidue` looks at added rows, so the difference is reversed to ask what the serial run has written in addition.
     const missing = serial.differenceOf(trial, run).map((row) => ({ ...row, sign: -row.sign }));
     if (missing.every(isExpiringKey) && isResidue(missing, serial.stateOf(run))) return missing;
@@ -208,7 +220,7 @@ function leavesHarmlessResidue(observations: readonly TrialEvent[], serial: Seri
   const { requests } = final;
   if (findResidue(final, serial) === undefined) return false;
   // A request that succeeded despite a fault was retried by the service itself. The work is then done, and the residue is harmless.
-  if (requests.length === 1 && isAcknowledged(requests[0])) return true;
+  if (!isRaceTrial(final) && listTestedRequests(final).every(isAcknowledged)) return true;
   // In a race with two successes, no attempt has failed, so nothing excuses the difference.
   if (requests.every(isAcknowledged)) return false;
   // Otherwise the engine has sent the failed request again. After that, the state must be that of a serial run with all requests, apart from
@@ -227,7 +239,7 @@ interface RunDifference {
 export function listNearestRuns(observations: readonly TrialEvent[], serial: SerialRuns): RunDifference[] {
   const trial = findFinalObservation(observations);
   const bySize = (a: RunDifference, b: RunDifference) => a.rows.length - b.rows.length;
-  const allowed = listAllowedOrders(trial.requests).flatMap(serial.findWithEarly);
+  const allowed = listAllowedOrders(trial.requests).flatMap((order) => findRunsOf(trial, serial, order));
   const nearest = [...groupByKey(allowed, ({ requests }) => keyOfOrder(requests)).values()].flatMap((runs) => {
     const differences = runs.map((run) => ({ run, rows: serial.differenceOf(trial, run) }));
     return differences.sort(bySize).slice(0, 1);

@@ -39,7 +39,7 @@ export function trialEventSchemas(length: number) {
   const common = { number: COUNT, series: COUNT, since: eventIndex, stage: TEXT, changes: listOf(change) };
   const flag = { type: 'boolean' };
   const clock = listOf({ type: 'number' }, { minItems: 2, maxItems: 2 });
-  const test = closedRecord({ list: { enum: ['races', 'breaks'] }, index: COUNT, name: TEXT });
+  const test = closedRecord({ list: { enum: ['races', 'breaks'] }, index: COUNT, name: TEXT }, { isEarlyFault: flag });
   const holders = listOf(closedRecord({ column: TEXT, word: COUNT }));
   const noise = closedRecord(
     {

@@ -4,10 +4,17 @@ import { type Obligation, obligate } from '../../../../checkers/core/obligations
 import type { History } from '../../../history/history.js';
 import type { TrialEvent, TrialRequest } from '../../../history/trial-events.js';
 import { groupByKey } from '../../../support/collections.js';
-import { findWaiver, hasOverlap, nameTrialSubject, operationOfRequest, type WrittenRequest } from '../model/trials.js';
+import {
+  findWaiver,
+  hasOverlap,
+  isRaceTrial,
+  nameTrialSubject,
+  operationOfRequest,
+  type WrittenRequest,
+} from '../model/trials.js';
 import { RUNS_TO_CONTEST } from './noise/bookkeeping.js';
 import { isUpdateRequest } from './serial-runs.js';
-import { describeTrialReply, formatWaiver, listEarlyOnlyUpdates, trialResultsOf } from './trial-results.js';
+import { describeTrialReply, formatWaiver, trialResultsOf } from './trial-results.js';
 
 /**
  * An obligation is something that a run must have done for its pass to mean anything. If one stays open, the result is
@@ -128,8 +135,8 @@ function requireSeparableChanges(history: History): Obligation[] {
 }
 
 /**
- * A scenario lists the requests to test with faults as `trials: {breaks: [{do: 'book'}]}`. Each must have at least one trial, unless
- * another scenario shows that it works only before some background work. No fault can be aimed at it then, which the report states.
+ * A scenario lists the requests to test with faults as `trials: {breaks: [{do: 'book'}]}`. Each must have at least one trial. If it works
+ * only before the background work of another request, it gets its trials in the scenario that races the two.
  */
 function requireFaultTrials(history: History): Obligation[] {
   const { breaks = [] }: { breaks?: WrittenRequest[] } = Object(history.header.scenario).trials;
@@ -142,7 +149,9 @@ function requireFaultTrials(history: History): Obligation[] {
     const hasTrial = results.tests.some((test) => test.subject === subject);
     return hasTrial ? obligateTrial(subject).met() : obligateTrial(subject).open(why, { cause: 'chance' });
   });
-  const ofEarly = listEarlyOnlyUpdates(results).map(({ update }) => obligateTrial(nameTrialSubject([update])).met());
+  const ofEarly = results.tests.flatMap(({ subject, observations: [{ test }] }) =>
+    test!.isEarlyFault ? obligateTrial(subject).met() : [],
+  );
   return [...ofBreaks, ...ofEarly];
 }
 
@@ -155,7 +164,7 @@ export const SERIAL_ADAPTER_ADVICE =
  */
 function requireOverlaps(history: History): Obligation[] {
   const races = trialResultsOf(history).tests.filter(
-    ({ observations: [{ requests }] }) => requests.length > 1 && !requests[1].follows,
+    ({ observations: [trial] }) => isRaceTrial(trial) && !trial.requests[1].follows,
   );
   return [...groupByKey(races, ({ subject }) => subject)].map(([subject, group]) => {
     const obligation = obligate(

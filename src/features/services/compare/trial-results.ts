@@ -7,7 +7,7 @@ import type { TrialEvent, TrialRequest, TrialsEvent } from '../../../history/tri
 import { groupByKey } from '../../../support/collections.js';
 import { joinWithAnd } from '../../../support/format-text.js';
 import { isCertainlyValid } from '../../../support/schema-fast-path.js';
-import { nameTrialSubject, STEP_NOT_REACHED } from '../model/trials.js';
+import { listTestedRequests, nameTrialSubject, STEP_NOT_REACHED } from '../model/trials.js';
 import { isHurriedRun } from '../waits.js';
 import {
   type Anomaly,
@@ -89,7 +89,7 @@ export const trialResultsOf = oncePerHistory((history): TrialResults => {
     ([one]) => one.test && !isWithdrawn(one),
   );
   const tests = trials.map((observations): TrialResult => {
-    const subject = nameTrialSubject(observations[0].requests.map(({ operation }) => operation));
+    const subject = nameTrialSubject(listTestedRequests(observations[0]).map(({ operation }) => operation));
     return { subject, observations, ...decideTrial(observations, round) };
   });
   // A malformed event comes first, then the engine's reason for ending early, and then serial runs that disagree.
@@ -97,12 +97,17 @@ export const trialResultsOf = oncePerHistory((history): TrialResults => {
   return { eventIndices, serial, tests, ...summary, problem };
 });
 
-/** Returns the updates that succeed before the background work of the request that they follow (`source`), but not after it. */
-export function listEarlyOnlyUpdates({ eventIndices, serial }: TrialResults): { update: string; source: string }[] {
+/** Returns the updates without a fault trial that succeed before the background work of the request that they follow (`source`), but not after it. */
+export function listUnfaultedEarlyUpdates({
+  eventIndices,
+  serial,
+  tests,
+}: TrialResults): { update: string; source: string }[] {
   return [...eventIndices.keys()].flatMap(({ test, requests: [first, second] }) => {
     if (test !== undefined || !second?.follows || !second.overtakes || !isAcknowledged(second)) return [];
     const isRefusedLater = serial.find([first, second.overtakes]).every((run) => !isAcknowledged(run.requests[1]));
-    return isRefusedLater ? { update: second.operation, source: first.operation } : [];
+    const hasFaults = tests.some(({ subject }) => subject === nameTrialSubject([second.operation]));
+    return isRefusedLater && !hasFaults ? { update: second.operation, source: first.operation } : [];
   });
 }
 

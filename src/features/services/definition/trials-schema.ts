@@ -40,6 +40,12 @@ export function trialsSchema(system: System | undefined): GrammarSchema {
         description:
           'For a request of breaks that makes one atomic write: no crash, or only one at its reply. Default: one at each step.',
       },
+      earlyFaults: {
+        type: 'boolean',
+        default: false,
+        description:
+          'If an update of a race works only before the background work of the other, it also gets the faults of breaks at that moment.',
+      },
       brief: {
         type: 'boolean',
         description: 'After a finding, skip the crashes and the less promising races of the same requests.',

@@ -19,6 +19,7 @@ export interface ScenarioTrials {
   wait?: number;
   crashes?: 'none' | 'one';
   keeps?: string[];
+  earlyFaults?: boolean;
   /** Whether a finding ends the crashes and the less promising races of its requests. */
   brief?: boolean;
   first?: string;

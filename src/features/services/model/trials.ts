@@ -1,9 +1,21 @@
-import type { CompareSettings, TrialEvent } from '../../../history/trial-events.js';
+import type { CompareSettings, TrialEvent, TrialTest } from '../../../history/trial-events.js';
 
 /** Returns whether both requests of a race were in progress at some moment. */
 export function hasOverlap({ requests, wasSentInTurn }: Pick<TrialEvent, 'requests' | 'wasSentInTurn'>): boolean {
   const lastInvocation = Math.max(...requests.map(({ events: [invocation] }) => invocation));
   return !wasSentInTurn && requests.every(({ events: [, completion] }) => completion > lastInvocation);
+}
+
+/** Returns the requests that a trial tests: both of a race, or the one that gets a fault. The request before an early fault only prepares it. */
+export function listTestedRequests<Request>(trial: {
+  requests: readonly Request[];
+  test?: Pick<TrialTest, 'isEarlyFault'> | undefined;
+}): Request[] {
+  return trial.requests.slice(trial.test?.isEarlyFault ? 1 : 0);
+}
+
+export function isRaceTrial(trial: Pick<TrialEvent, 'requests' | 'test'>): boolean {
+  return listTestedRequests(trial).length > 1;
 }
 
 /** The `problem` of a trial whose fault or hold did not hit. */

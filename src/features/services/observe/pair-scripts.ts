@@ -1,6 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isPlainMap } from '../../../scenario/system-file/source.js';
-import { isOwnOperation, listScriptedOperations, type OperationScript } from '../../search/scripts/lone-scripts.js';
+import {
+  isOwnOperation,
+  listScriptedOperations,
+  type OperationScript,
+  pacePreparation,
+} from '../../search/scripts/lone-scripts.js';
 import type { Preparation } from '../../search/scripts/script-context.js';
 import { ALL_DRAWS, chooseMembers, createScriptWriter, findCommonUser } from '../../search/scripts/script-writer.js';
 import { scriptTrial, type TrialScript } from './operation-scripts.js';
@@ -138,10 +143,10 @@ function scriptPair(inputs: ScriptInputs, pair: string[], preparation: Preparati
     // Each race has two clients of its own: c1 and c2, then c3 and c4.
     const clients = pair.map((_, i) => `c${2 * raceIndex + i + 1}`);
     // The previous race may have used up what was prepared. With the empty set, nothing counts as already sent.
-    const preparing = prepare(pair, preparation.after, new Set());
+    const preparing = pacePreparation(prepare(pair, preparation.after, new Set()), preparation);
     // Earlier requests leave a connection open for only one of the two, which would then finish before the other has
     // connected. Two concurrent reads open connections for both.
-    if (read !== undefined && (preparing.length > 0 || given !== undefined))
+    if (read !== undefined && !preparation.isPrompt && (preparing.length > 0 || given !== undefined))
       preparing.push(
         ...prepare([read]),
         ...clients.map((client, i) => ({ ...request(read, at[i], client), background: true })),
@@ -162,7 +167,11 @@ function scriptPair(inputs: ScriptInputs, pair: string[], preparation: Preparati
 
 export function combinePreparations(all: readonly Preparation[]): Preparation {
   const choice = all.find((one) => one.choice !== undefined)?.choice;
-  return { after: [...new Set(all.flatMap(({ after }) => after))], choice };
+  return {
+    after: [...new Set(all.flatMap(({ after }) => after))],
+    choice,
+    ...(all.some((one) => one.isPrompt) && { isPrompt: true }),
+  };
 }
 
 /**

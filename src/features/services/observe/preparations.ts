@@ -132,8 +132,11 @@ async function searchWorkingStates(inputs: ScriptInputs, trace: Tracer): Promise
   for (let hasImproved = true; hasImproved;) {
     hasImproved = false;
     for (const name of best.keys())
-      for (const candidate of listCandidates(inputs, name, search)) {
-        if (rankOf(best.get(name)) === DONE) break;
+      for (const candidate of [
+        ...listCandidates(inputs, name, search),
+        ...listPromptCandidates(inputs, name, search),
+      ]) {
+        if (rankOf(best.get(name)) >= (candidate.isPrompt ? UNWRITTEN : DONE)) break;
         const traced = await trace(scriptAlone(inputs, name, candidate));
         if (rankOf(traced) <= rankOf(best.get(name))) continue;
         best.set(name, traced!);
@@ -184,6 +187,16 @@ function listCandidates(inputs: ScriptInputs, name: string, { best, needed }: Up
     ...[[], ...sequences].map((after) => ({ after, choice: LOWEST })),
     { after: [], choice: HIGHEST },
   ];
+}
+
+/**
+ * An update that is always refused may work only before the job of another, as a cancellation does before shipping. That job's writes
+ * would count as the update's, so only a refusal is overcome in this way. The comparison needs none of this, because it holds the job.
+ */
+function listPromptCandidates(inputs: ScriptInputs, name: string, { best, needed }: UpdateSearch): Preparation[] {
+  const hasLateWork = (other: string) => best.get(other)?.steps.some(({ outlastsReply }) => outlastsReply);
+  const sources = inputs.isComparedOnly ? [] : listOtherUpdates(inputs, name).filter(hasLateWork);
+  return sources.map((source) => ({ after: [...(needed.get(source)?.after ?? []), source], isPrompt: true }));
 }
 
 /** Tries an update after one other, and after all others. Returns the first state in which it behaves differently than `usual`. */

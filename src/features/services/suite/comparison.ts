@@ -98,7 +98,7 @@ export function listNeededOperations(inputs: ScriptInputs, isWanted: SuiteInputs
 }
 
 /** Returns the updates that get trials with faults: all of them, if the system tolerates crashes or lost messages. */
-function listFaultedUpdates(inputs: ScriptInputs): string[] {
+function listFaultedUpdates(inputs: Pick<ScriptInputs, 'pilot'>): string[] {
   const { crashes, loss } = faultModelOf(inputs.pilot);
   return crashes || loss ? listScriptedOperations(inputs).updates : [];
 }
@@ -301,12 +301,16 @@ function writeScenario(
   const requests = [...distinct.values()];
   // `breaks` is the scenario key for the requests that get faults.
   const tested = subjects.length > 1 ? { races: requests } : { breaks: requests.flat() };
+  // Only the trials show whether one update works just before the other's background work, so every such pair may get faults.
+  const faulted = listFaultedUpdates(suite);
+  const earlyFaults = new Set(subjects).size > 1 && subjects.every((name) => faulted.includes(name));
   const steps = isCold ? preparing : [...preparing, ...reads];
   const trials = {
     ...tested,
     ...(reads.length > 0 && { reads }),
     ...(readsAfter && { readsAfter }),
     ...fewerCrashes,
+    ...(earlyFaults && { earlyFaults }),
     wait,
     maxSteps: suite.maxSteps,
     ...(!suite.needsAllFindings && { brief: true }),

@@ -13,6 +13,7 @@ import { clipWireText } from '../../../../history/secret-fields.js';
 import type { TrialEvent, TrialRequest } from '../../../../history/trial-events.js';
 import { joinWithAnd } from '../../../../support/format-text.js';
 import { SECRET_MASK } from '../../../../support/seen-secrets.js';
+import { isRaceTrial } from '../../model/trials.js';
 import { findFinalObservation, listNearestRuns } from '../compare-trial.js';
 import { LINK_TABLE } from '../noise/id-links.js';
 import { isAcknowledged, type SerialRuns } from '../serial-runs.js';
@@ -64,7 +65,7 @@ export function explainFinding(
 
   // An acknowledged reply may report an error in its body, as GraphQL does. `errorRow` is then the line for the system file that
   // declares this error. In a race it is most often a refusal, but after a fault it may follow a write, so its effect is unknown.
-  const meaning = trial.requests.length > 1 ? 'refused' : 'unknown';
+  const meaning = isRaceTrial(trial) ? 'refused' : 'unknown';
   const [errorRow] = trial.requests
     .filter(isAcknowledged)
     .flatMap(({ reply }) => formatReportedErrorRow(reply, meaning) ?? []);
@@ -85,7 +86,7 @@ export function explainFinding(
     allPaths: [...new Set(failed.flatMap(listPathsOf))].sort(),
     ...(duplicated.length > 0 && { duplicated }),
     ignorable: listPaths(findIgnorableRows(observations, serial)),
-    repeated: trial.requests.length > 1 ? [] : listRepeatedCalls(observations, serial),
+    repeated: isRaceTrial(trial) ? [] : listRepeatedCalls(observations, serial),
     ...(errorRow && { errorRow }),
     ...(maskedArguments && { maskedArguments }),
     waiver: formatWaiver('allow', [result.subject]),
@@ -149,10 +150,12 @@ function describeAnomaly(result: TrialResult, history: History): string {
   const { anomaly } = result;
   const { requests, test } = result.observations[0];
   const [firstName, secondName] = requests.map((request) => nameRequest(history, request));
-  if (anomaly === 'not-atomic')
-    return isAcknowledged(requests[0])
-      ? `${firstName} was acknowledged despite a ${test!.name}, but did not take effect exactly once within limits.patience`
-      : `a ${test!.name} left ${firstName} neither done once nor undone`;
+  if (anomaly === 'not-atomic') {
+    const faulted = test!.isEarlyFault ? `${secondName}, sent before the background work of ${firstName},` : firstName;
+    return isAcknowledged(requests.at(-1)!)
+      ? `${faulted} was acknowledged despite a ${test!.name}, but did not take effect exactly once within limits.patience`
+      : `a ${test!.name} left ${faulted} neither done once nor undone`;
+  }
   const race = requests[1].follows
     ? `${secondName} ran during the background work of ${firstName} (${test!.name})`
     : `${firstName} and ${secondName} ran concurrently (${test!.name})`;

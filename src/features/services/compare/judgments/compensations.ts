@@ -1,5 +1,6 @@
 import type { TrialEvent } from '../../../../history/trial-events.js';
 import { groupByKey } from '../../../../support/collections.js';
+import { isRaceTrial } from '../../model/trials.js';
 import { readAmount } from '../noise/words.js';
 import { type Cell, type ChangedRow, flattenChanges, isReplyCell } from '../state/rows.js';
 
@@ -96,7 +97,7 @@ export function listNeedlessCompensations(
     const calls = listCalls(trial, isUsual);
     const serialCells = listCalls(run, isUsual).flatMap(({ cells }) => cells);
     const referring = listCalls(trial, (name) => name === route)
-      .filter((later) => calls.some((call) => refersToCall(later, call, serialCells, trial.requests.length > 1)))
+      .filter((later) => calls.some((call) => refersToCall(later, call, serialCells, isRaceTrial(trial))))
       .map((later) => ({ ...later, cells: listSentCells(later) }));
     // The service may have sent one refund twice.
     const distinct = [...new Map(referring.map((later) => [JSON.stringify(later.cells), later])).values()];

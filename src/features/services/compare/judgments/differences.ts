@@ -1,6 +1,6 @@
 import type { TrialEvent } from '../../../../history/trial-events.js';
 import { groupByKey } from '../../../../support/collections.js';
-import { matchesIgnored } from '../../model/trials.js';
+import { isRaceTrial, matchesIgnored } from '../../model/trials.js';
 import { LINK_TABLE } from '../noise/id-links.js';
 import type { ChangedRow } from '../state/rows.js';
 import { listChangedCells, listRowsOfState, type NetState, toNetState } from '../state/states.js';
@@ -55,10 +55,10 @@ export function omitHarmlessRows(
   run: TrialEvent,
   { caches, mayCompensate, repeatable, startRows }: Tolerances,
 ): ChangedRow[] {
-  // Only a fault excuses a repeated call. A trial with one request has a fault, and one with two is a race. The serial run must
-  // have called the route too, because the trial's call would otherwise be no repetition.
+  // Only a fault excuses a repeated call. The serial run must have called the route too, because the trial's call would
+  // otherwise be no repetition.
   const mayRepeat = (route: string) =>
-    trial.requests.length === 1 &&
+    !isRaceTrial(trial) &&
     run.changes.some(({ name }) => name === route) &&
     repeatable.some((pattern) => matchesIgnored(pattern, route));
   const unexplained = omitStartRows(difference, startRows);
@@ -78,7 +78,7 @@ export function omitHarmlessRows(
   const realRows = rows.filter(({ table }) => !table.startsWith(LINK_TABLE));
   if (realRows.length > 0) return realRows;
   // After a fault, or once a request has been sent again, two attempts may have written the rows, each with its own correlation ID.
-  const mayHaveTwoAttempts = trial.requests.length === 1 || trial.stage === 'resent';
+  const mayHaveTwoAttempts = !isRaceTrial(trial) || trial.stage === 'resent';
   return rows.filter(({ isWeakLink }) => !(isWeakLink && mayHaveTwoAttempts));
 }
 

@@ -1,7 +1,7 @@
 import type { StoreChange, StoredRow, TrialEvent } from '../../../../history/trial-events.js';
 import { getOrCreate, groupByKey } from '../../../../support/collections.js';
 import { sum } from '../../../../support/numbers.js';
-import { matchesIgnored } from '../../model/trials.js';
+import { isRaceTrial, matchesIgnored } from '../../model/trials.js';
 import { type ChangedRow, flattenChanges, nameKeyTable, omitPaths, parseEmbeddedJson } from '../state/rows.js';
 import type { RunIndex } from '../state/run-index.js';
 import type { JobQueue, JobState, QueuePlace } from './job-queue.js';
@@ -102,7 +102,7 @@ export function learnQueueData(references: readonly TrialEvent[], index: RunInde
       const countExpected = (key: string) =>
         compared.has(key) ? Math.max(0, ...index.find(trial.requests).map((run) => countJobs(run, key))) : 0;
       return [...groupByKey(jobsOf(trial), keyOfJobs)].flatMap(([key, [{ queue, table, state }]]) => {
-        const isData = compared.has(key) && (state !== 'taken' || trial.requests.length > 1);
+        const isData = compared.has(key) && (state !== 'taken' || isRaceTrial(trial));
         return !isData && countJobs(trial, key) > countExpected(key) ? { queue, table, state } : [];
       });
     },

@@ -238,3 +238,29 @@ test('a request that is refused at every moment leaves the run undecided', () =>
   }
   expect(compareWithJob(pack, refuse).text).toMatch(/"cancel" returned .*409.*cancel is always refused/);
 });
+
+describe.each([true, false])('an update that works only before a job gets its faults (follows: %s)', (follows) => {
+  function* ship(): FakeTask {
+    yield* sleep(5);
+    yield* setIfAbsent('decision', PACKED);
+  }
+  function* pay({ spawn }: FakeMember): FakeTask {
+    yield* set('state', NEW);
+    spawn(ship());
+  }
+  function compareWithFaults(refund: () => FakeTask) {
+    function* cancel(): FakeTask<number> {
+      if (!(yield* get('state'))) return 404;
+      if (!(yield* setIfAbsent('decision', CANCELLED))) return 409;
+      yield* refund();
+      return 200;
+    }
+    return compareFakeService({ pay, cancel }, createFakeScenario(['pay', 'cancel'], { follows, earlyFaults: true }));
+  }
+
+  test('so a second write that a fault can lose is found', () => {
+    const { rule, test: trial, text } = compareWithFaults(() => set('refund', 1));
+    expect([rule, trial?.isEarlyFault]).toEqual(['not-atomic', true]);
+    expect(text).toContain('cancel, sent before the background work of pay,');
+  });
+});

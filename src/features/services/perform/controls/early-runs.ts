@@ -2,6 +2,7 @@ import type { TrafficExchange } from '../../../../history/exchange.js';
 import { isUpdateIn } from '../../../../history/updates.js';
 import type { OperationStep } from '../../../../scenario/scenario.js';
 import { addIfAbsent } from '../../../../support/collections.js';
+import { isAcknowledged } from '../../compare/serial-runs.js';
 import { createStepMatcher } from '../../model/step-address.js';
 import { omitTimerWork } from '../../model/timer-work.js';
 import { formatStepLabel, type WireStep } from '../../model/wire-steps.js';
@@ -25,7 +26,7 @@ import {
   studyRequest,
   type WorkHold,
 } from '../trial/trial-plans.js';
-import { type Round, tracesOf } from './round.js';
+import { findSerialRuns, type Round, tracesOf } from './round.js';
 import { ensureSerialRun } from './round-serial-runs.js';
 
 /**
@@ -129,6 +130,24 @@ export function areDifferentUpdates({ runner }: Round, requests: readonly Operat
 /** Returns whether the round has an early run of one of these requests. */
 export function hasEarlyRun({ earlyRequests }: Round, requests: readonly OperationStep[]): boolean {
   return earlyRequests.some(({ overtakes }) => requests.includes(overtakes!.request));
+}
+
+/**
+ * Returns how the second request of an order gets ahead of the first one's work, and its own steps then, if it succeeds only in that way.
+ * The round must have the early runs of the order.
+ */
+export function studyEarlyOnlyRequest(round: Round, [first, second]: readonly OperationStep[]) {
+  const listOutcomes = (last: SerialRequest) =>
+    findSerialRuns(round, [first, last]).map(({ requests }) => isAcknowledged(requests[1]));
+  const early = round.earlyRequests.find(
+    (one) => one.overtakes!.request === second && listOutcomes(one).includes(true),
+  );
+  if (early === undefined || listOutcomes(second).includes(true)) return undefined;
+  const { hold, usualSteps } = early.overtakes!;
+  const studied = studyLastRequest(round, [first, early]);
+  // The work of the first request goes on after the reply to the second.
+  const isOwn = (step: WireStep) => !step.outlastsReply || !usualSteps.some(({ label }) => label === step.label);
+  return { hold, studied, ownSteps: studied.steps.filter(isOwn) };
 }
 
 const listAwaitedSteps = ({ second }: StudiedPair) => second.steps.filter(({ outlastsReply }) => !outlastsReply);

@@ -26,7 +26,7 @@ import { addPatientSerialRun, addSerialRun, addSlowedRuns, watchTimers } from '.
 import { findStoredCounters } from '../controls/stored-counters.js';
 import { runBackToBack, runRestart, sendUntilServed } from '../trial/reference-trials.js';
 import type { TrialTask } from '../trial/task.js';
-import type { TrialPlan } from '../trial/trial-plans.js';
+import { isRacePlan, type TrialPlan } from '../trial/trial-plans.js';
 import type { PerformedTrial } from '../trial/trial-runner.js';
 import { awaitRecovery, TRIAL_ATTEMPTS } from './recovery.js';
 
@@ -112,7 +112,7 @@ export function* investigate(
 function* watchState(round: Round, investigation: Investigation): TrialTask {
   const { runner } = round;
   const { trial, observations, plan } = investigation;
-  const limit = plan.requests.length > 1 ? investigation.longWait : investigation.waitAfterFault;
+  const limit = isRacePlan(plan) ? investigation.longWait : investigation.waitAfterFault;
   let waited = 0;
   for (;;) {
     const jobLimit = limitJobWatch(round, observations);
@@ -286,7 +286,7 @@ function* repeatSerialRunsPatiently(
   { observations, plan, longWait, changedAfter }: Investigation,
 ): TrialTask {
   const { ports, pace } = round.runner;
-  const isShortWaitEnough = plan.requests.length > 1 || trialsOf(ports.run.scenario)!.isWatchedElsewhere;
+  const isShortWaitEnough = isRacePlan(plan) || trialsOf(ports.run.scenario)!.isWatchedElsewhere;
   // `raceLead` is the time by which a race with a hold may outlast a serial run.
   const leastWait = isShortWaitEnough ? round.wait + pace.raceLead : longWait;
   const sent = observations[0].requests;

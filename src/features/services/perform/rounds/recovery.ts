@@ -11,7 +11,7 @@ import { addSerialRun } from '../controls/round-serial-runs.js';
 import { performSample } from '../controls/samples.js';
 import { runRestart, runSerially, sendUntilServed } from '../trial/reference-trials.js';
 import type { TrialTask } from '../trial/task.js';
-import type { TrialPlan } from '../trial/trial-plans.js';
+import { isRacePlan, type TrialPlan } from '../trial/trial-plans.js';
 import type { PerformedTrial } from '../trial/trial-runner.js';
 
 /** A service must work again after a fault, and the next trial must not meet what that fault has left in a member's memory. */
@@ -25,15 +25,17 @@ const hasFailed = ({ outcome }: TrialRequest) => outcome === 'error' || outcome 
  * Repeats the request of a trial with a fault until it works again. The first attempts may use a dead connection or a cold cache, so
  * none of them is compared. Returns the last request if the service still fails after `limits.patience`, and otherwise undefined.
  */
-export function* awaitRecovery(round: Round, { requests, fault }: TrialPlan): TrialTask<TrialRequest | undefined> {
-  if (requests.length > 1) return undefined;
+export function* awaitRecovery(round: Round, plan: TrialPlan): TrialTask<TrialRequest | undefined> {
+  if (isRacePlan(plan)) return undefined;
+  // An update with an early fault does not work alone, so the request before it stands in.
+  const requests = plan.requests.slice(0, 1);
   const { runner } = round;
   let waited = 0;
   for (let attempt = 1; ; attempt++) {
     // A reset to fresh members would hide the damage, so in that mode the request is repeated without one.
     const run = round.usesFreshMembers ? undefined : yield* runSerially(runner, requests);
     const request = run?.requests[0] ?? (yield* sendUntilServed(runner, requests[0]));
-    const mayBeDamaged = run !== undefined && fault?.kind !== 'crash';
+    const mayBeDamaged = run !== undefined && plan.fault?.kind !== 'crash';
     if (mayBeDamaged && isAcknowledged(request)) yield* restartIfDamaged(round, run, requests[0]);
     if (isAcknowledged(request)) return undefined;
     if (attempt < TRIAL_ATTEMPTS) continue;

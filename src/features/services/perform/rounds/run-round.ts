@@ -3,7 +3,7 @@ import type { TrialEvent, TrialRequest } from '../../../../history/trial-events.
 import { isUpdateIn } from '../../../../history/updates.js';
 import { faultModelOf } from '../../../../scenario/conditions.js';
 import type { OperationStep } from '../../../../scenario/scenario.js';
-import { groupByKey } from '../../../../support/collections.js';
+import { addIfAbsent, groupByKey } from '../../../../support/collections.js';
 import { joinWithAnd } from '../../../../support/format-text.js';
 import { membersOf } from '../../../clusters/members/section.js';
 import { RUNS_TO_CONTEST } from '../../compare/noise/bookkeeping.js';
@@ -15,7 +15,7 @@ import { trialsOf } from '../../definition/trials.js';
 import { PROMPT_WORK_NS } from '../../model/timer-work.js';
 import type { WireStep } from '../../model/wire-steps.js';
 import { explainsChange } from '../../plan/unseen-writes.js';
-import { addEarlyRuns, areDifferentUpdates, studyLastRequest } from '../controls/early-runs.js';
+import { addEarlyRuns, areDifferentUpdates, studyEarlyOnlyRequest, studyLastRequest } from '../controls/early-runs.js';
 import { hasNewReply } from '../controls/reply-controls.js';
 import { findSerialRuns, type Round } from '../controls/round.js';
 import { addSerialRun, ensureSerialRun, ensureTwoSerialRuns, watchTimers } from '../controls/round-serial-runs.js';
@@ -23,7 +23,7 @@ import { performSample } from '../controls/samples.js';
 import { planFaults } from '../trial/fault-plans.js';
 import { runSerially } from '../trial/reference-trials.js';
 import type { TrialTask } from '../trial/task.js';
-import { AT_ONCE, planRace, type StudiedRequest } from '../trial/trial-plans.js';
+import { AT_ONCE, planRace, type StudiedRequest, withFlags } from '../trial/trial-plans.js';
 import { TrialError } from '../trial/trial-ports.js';
 import { canTestRecovery } from './recovery.js';
 import { findRedundancy, markRedundantPlans } from './redundant-races.js';
@@ -51,7 +51,7 @@ export interface RoundListener {
 /** Runs the round. Returns whether any request has changed the state. Throws UnsteadyError if equal serial runs differ, or TrialError. */
 export function* runRound(round: Round, { onMeasured, onTest }: RoundListener): TrialTask<boolean> {
   const { ports, pace } = round.runner;
-  const { races, breaks: faulted, reads } = trialsOf(ports.run.scenario)!;
+  const { races, breaks: faulted, reads, earlyFaults } = trialsOf(ports.run.scenario)!;
   // A request that follows another needs that one's result, so it never runs alone.
   const tested = [...races.flat(), ...faulted].filter(({ follows }) => !follows);
   yield* runEachAlone(round, reads, tested);
@@ -68,6 +68,7 @@ export function* runRound(round: Round, { onMeasured, onTest }: RoundListener): 
 
   const tests = createTestRunner(round, onTest);
   for (const [index, pair] of races.entries()) yield* testRace(round, tests, pair, index);
+  if (earlyFaults) yield* testEarlyFaults(round, tests, races);
   for (const request of faulted.filter((one) => hasEffect(round, one))) yield* testFaults(round, tests, request);
   noteUntestedPairs(round, races);
 
@@ -220,6 +221,26 @@ function* testFaults(round: Round, tests: TestRunner, request: OperationStep): T
     const latest = study(round, request);
     return planFaults({ ...latest, steps: latest.steps.filter(isTested) }, scenario, omit, crashLimit);
   });
+}
+
+/** Gives its faults to an update that works only before the background work of the other request of its pair. One such pair is enough. */
+function* testEarlyFaults(round: Round, tests: TestRunner, races: readonly OperationStep[][]): TrialTask {
+  const { scenario } = round.runner.ports.run;
+  const omit = (text: string) => noteOmission(round, text);
+  const faulted = new Set<string>();
+  for (const [index, pair] of races.entries())
+    for (const order of [pair, pair.toReversed()]) {
+      const [first, second] = order;
+      if (hasEffect(round, second) || studyEarlyOnlyRequest(round, order) === undefined) continue;
+      if (!addIfAbsent(faulted, second.operation)) continue;
+      if (!(yield* canTestRecovery(round, first))) tests.skipRecoveryOf(first);
+      yield* tests.runTests({ list: 'races', index, isEarlyFault: true }, () => {
+        const { hold, studied, ownSteps } = studyEarlyOnlyRequest(round, order)!;
+        // A crash may interrupt the job of the first request, whose lease must then end.
+        const flags = { requests: order, workHold: hold, isEarlyFault: true, isLeased: true } as const;
+        return withFlags(planFaults({ ...studied, steps: ownSteps }, scenario, omit), flags);
+      });
+    }
 }
 
 /** Names the data that a request changes without a step at which its member could crash. */

@@ -14,7 +14,7 @@ import { addSerialRun } from '../controls/round-serial-runs.js';
 import { listShortTallies } from '../controls/tallies.js';
 import { runPlan, wasSecondBlocked } from '../trial/planned-trials.js';
 import type { TrialTask } from '../trial/task.js';
-import { isStillPlanned, type PlannedTest, type TrialPlan } from '../trial/trial-plans.js';
+import { isRacePlan, isStillPlanned, listTestedSteps, type PlannedTest, type TrialPlan } from '../trial/trial-plans.js';
 import { TrialError } from '../trial/trial-ports.js';
 import { investigate, isFailingTrial } from './follow-up.js';
 import { awaitRecovery, TRIAL_ATTEMPTS } from './recovery.js';
@@ -72,8 +72,9 @@ export function createTestRunner(round: Round, onTest: (name: string) => void) {
   /** The ends of the transactions that have blocked the other request. Their locks last, so they are held again only at their end. */
   const blocking = new Set<WireStep>();
 
-  function isNeeded(name: string, { requests, isMinor, isRedundant, transactionEnd }: TrialPlan): boolean {
-    const subject = subjectOf(requests);
+  function isNeeded(name: string, plan: TrialPlan): boolean {
+    const { isMinor, isRedundant, transactionEnd } = plan;
+    const subject = subjectOf(listTestedSteps(plan));
     // The report should show the worse harm, so the test to confirm is repeated while only its replies have been wrong.
     if (isNamed(name, first)) return !withWrongData.has(subject);
     if (isFinished(subject)) return false;
@@ -90,8 +91,8 @@ export function createTestRunner(round: Round, onTest: (name: string) => void) {
     const trial = yield* runPlan(runner, plan);
     if (plan.transactionEnd && wasSecondBlocked(runner, plan)) blocking.add(plan.transactionEnd);
     const observations = [yield* observeTrial(round, trial, 'settled', test)];
-    const subject = subjectOf(plan.requests);
-    if (plan.requests.length > 1) {
+    const subject = subjectOf(listTestedSteps(plan));
+    if (isRacePlan(plan)) {
       if (hasOverlap(trial)) overlapped.add(subject);
       yield* ruleOutShortTallies(round, observations[0], plan);
     }
@@ -110,7 +111,7 @@ export function createTestRunner(round: Round, onTest: (name: string) => void) {
         if (listDifferingPaths(observations, round.serial).length > 0) withWrongData.add(subject);
       }
     }
-    if (mayBeRateLimited(round, observations[0]) && addIfAbsent(checkedForLimit, subject))
+    if (isRacePlan(plan) && mayBeRateLimited(round, observations[0]) && addIfAbsent(checkedForLimit, subject))
       yield* ruleOutRateLimit(round, plan.requests);
     if (!unrepeatable.has(plan.requests[0])) yield* requireRecovery(round, test, plan);
     return trial.problem === undefined;
@@ -119,7 +120,7 @@ export function createTestRunner(round: Round, onTest: (name: string) => void) {
   /** `place` says which entry of the scenario's `races` or `breaks` the tests belong to. `planTests` reads the serial runs so far. */
   function* runTests(place: Omit<TrialTest, 'name'>, planTests: () => readonly PlannedTest[]): TrialTask {
     // How often the test `first` runs. A race may need luck to repeat a finding. A fault does not, and may take a minute in real time.
-    const repetitions = runner.pace.isRealTime && place.list === 'breaks' ? 1 : TRIAL_ATTEMPTS;
+    const repetitions = runner.pace.isRealTime && (place.list === 'breaks' || place.isEarlyFault) ? 1 : TRIAL_ATTEMPTS;
     for (const { name, plans } of moveToFront(planTests(), first, repetitions))
       for (const plan of plans) yield* runUntilComplete({ ...place, name }, plan, planTests);
   }
@@ -185,7 +186,7 @@ function* ruleOutShortTallies(round: Round, race: TrialEvent, { requests }: Tria
 /** Ends the trials with a TrialError if the request keeps failing after its fault, unless a waiver accepts the subject's findings. */
 function* requireRecovery(round: Round, test: TrialTest, plan: TrialPlan): TrialTask {
   const failed = yield* awaitRecovery(round, plan);
-  if (failed === undefined || hasWaiver(round, subjectOf(plan.requests))) return;
+  if (failed === undefined || hasWaiver(round, subjectOf(listTestedSteps(plan)))) return;
   throw new TrialError(
     `the service did not recover from a ${test.name} within limits.patience: "${failed.operation}" still ${describeTrialReply(failed)}`,
   );

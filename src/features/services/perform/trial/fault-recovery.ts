@@ -2,7 +2,7 @@ import type { TrialRequest } from '../../../../history/trial-events.js';
 import { EARLY_REDELIVERY } from '../../model/trials.js';
 import type { TrialTask } from './task.js';
 import { type AimedFault, isLoss } from './trial-faults.js';
-import type { TrialPlan } from './trial-plans.js';
+import { isRacePlan, type TrialPlan } from './trial-plans.js';
 import type { TrialRunner } from './trial-runner.js';
 
 /**
@@ -23,8 +23,7 @@ export function* settleAfterFault(
 ): TrialTask<string | undefined> {
   const { pace } = runner;
   // The hold of a race does not make a consumer abandon a message.
-  const isRace = plan.requests.length > 1;
-  const stopRedelivery = pace.isHurried && !isRace ? startEarlyRedelivery(runner) : undefined;
+  const stopRedelivery = pace.isHurried && !isRacePlan(plan) ? startEarlyRedelivery(runner) : undefined;
   // A member may still repeat a lost step after a back-off, if that was background work or its client got no reply.
   const mayRetry = isLoss(fault) && (plan.isInBackground || firstRequest.outcome === 'timeout');
   let problem = yield* runner.settle(runner.mode().wait + (mayRetry ? pace.retry : 0));

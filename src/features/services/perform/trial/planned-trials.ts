@@ -5,7 +5,7 @@ import { STEP_NOT_REACHED } from '../../model/trials.js';
 import { settleAfterFault } from './fault-recovery.js';
 import { awaitCallback, sleep, type TrialTask } from './task.js';
 import { type AimedFault, isLoss, planCrashOf, planFaultAt } from './trial-faults.js';
-import type { SerialRequest, TrialPlan, WorkHold } from './trial-plans.js';
+import { isRacePlan, listTestedSteps, type SerialRequest, type TrialPlan, type WorkHold } from './trial-plans.js';
 import type { PerformedTrial, TrialRunner } from './trial-runner.js';
 
 /**
@@ -47,7 +47,7 @@ export function* runPlan(runner: TrialRunner, plan: TrialPlan): TrialTask<Perfor
   const runWithoutFault = plan.workHold || plan.requests[1]?.follows ? runDuringWork : runAtOnce;
   const trial = yield* plan.fault ? runWithFault(runner, plan, plan.fault) : runWithoutFault(runner, plan);
   const { sent } = runner.crossTrial.traffic;
-  const wasSentInTurn = plan.requests.length > 1 && wereSentInTurn(sent);
+  const wasSentInTurn = isRacePlan(plan) && wereSentInTurn(sent);
   const skipsLocked = listTablesReadSkippingLocks(sent);
   return { ...trial, ...(wasSentInTurn && { wasSentInTurn }), ...(skipsLocked.length > 0 && { skipsLocked }) };
 }
@@ -87,6 +87,17 @@ function* runDuringWork(
  * hold has ended. `start` and `end` are the times of the second request, and `held` is the exchange that was held `until` some time.
  */
 export function* sendDuringWork(runner: TrialRunner, first: SerialRequest, second: SerialRequest, hold?: WorkHold) {
+  const { context } = runner.ports;
+  const { request, held, outlastHold } = yield* startWork(runner, first, hold);
+  const start = context.now();
+  const requests = [request, yield* runner.send(second)];
+  const end = context.now();
+  yield* outlastHold();
+  return { requests, start, end, held };
+}
+
+/** Sends a request, and returns when it has its reply and its background work has reached the hold. The caller must then outlast that. */
+function* startWork(runner: TrialRunner, first: SerialRequest, hold: WorkHold | undefined) {
   const { run, context } = runner.ports;
   const { traffic } = runner.crossTrial;
   let held: { exchange: WireMessage['exchange']; until: number } | undefined;
@@ -95,8 +106,9 @@ export function* sendDuringWork(runner: TrialRunner, first: SerialRequest, secon
     onHeld?.();
     onHeld = undefined;
   }
-  if (hold !== undefined)
-    traffic.listen((message) => {
+  const stopHolding =
+    hold &&
+    traffic.watch((message) => {
       const { isReply, exchange } = message;
       const now = context.now();
       const isHeld = held
@@ -108,19 +120,18 @@ export function* sendDuringWork(runner: TrialRunner, first: SerialRequest, secon
       stopWaiting();
     });
 
-  const requests = [yield* runner.send(first)];
+  const request = yield* runner.send(first);
   if (hold !== undefined && held === undefined) {
     run.scheduleTimeout(context.now() + runner.mode().wait + runner.pace.backgroundHold, stopWaiting);
     yield* awaitCallback((then) => (onHeld = then));
   }
   // The second request may send a statement like the awaited one.
-  if (held === undefined) traffic.stopListening();
-  const start = context.now();
-  requests.push(yield* runner.send(second));
-  const end = context.now();
-  if (held !== undefined) yield* sleep(runner.ports, Math.max(0, held.until - end));
-  traffic.stopListening();
-  return { requests, start, end, held };
+  if (held === undefined) stopHolding?.();
+  function* outlastHold(): TrialTask {
+    if (held !== undefined) yield* sleep(runner.ports, Math.max(0, held.until - context.now()));
+    stopHolding?.();
+  }
+  return { request, held, outlastHold };
 }
 
 /** Holds the adapter's first request on the wire until it sends another, so that the two overlap. */
@@ -142,8 +153,9 @@ function holdUntilSecondRequest(runner: TrialRunner): void {
 function* runWithFault(runner: TrialRunner, plan: TrialPlan, fault: AimedFault): TrialTask<PerformedTrial> {
   const { context } = runner.ports;
   const { isInBackground, offset = 0, crashesSender } = plan;
-  const [first, second] = plan.requests;
+  const [first, second] = listTestedSteps(plan);
   const trial = yield* runner.begin();
+  const work = plan.isEarlyFault && (yield* startWork(runner, plan.requests[0], plan.workHold));
 
   // The second request is sent when the fault has begun. If the step never comes, it is sent after the first request.
   let secondReply: TrialTask<TrialRequest> | undefined;
@@ -155,12 +167,13 @@ function* runWithFault(runner: TrialRunner, plan: TrialPlan, fault: AimedFault):
   });
 
   const requests = [yield* runner.send(first)];
+  if (work) yield* work.outlastHold();
   // The step may belong to work that follows the reply.
   if (!hasHit()) yield* runner.settle();
   runner.crossTrial.traffic.stopListening();
   // A delay must run out before the faults are ended. Any other fault needs only the next instant to fire.
   yield* sleep(runner.ports, fault.kind === 'delay' ? fault.limit! : NEXT_INSTANT);
-  const wasStepReached = hasHit();
+  const wasStepReached = hasHit() && (plan.workHold === undefined || work?.held !== undefined);
   if (second !== undefined) requests.push(yield* sendSecond());
 
   context.toggleFault('end', number);
@@ -169,7 +182,7 @@ function* runWithFault(runner: TrialRunner, plan: TrialPlan, fault: AimedFault):
   const problem = yield* settleAfterFault(runner, plan, fault, requests[0]);
   return {
     ...trial,
-    requests,
+    requests: work ? [work.request, ...requests] : requests,
     problem: wasStepReached ? problem : STEP_NOT_REACHED,
     // The checker is more lenient with these two kinds of trials, because they can make a correct service give up or skip a write.
     ...(offset > 0 && { outlastsLock: true }),
@@ -189,7 +202,9 @@ function injectAtStep(runner: TrialRunner, fault: AimedFault, onStep: (victim: s
   const number = ++runner.crossTrial.faultCount;
   // This count includes lost requests.
   const lostBefore = members.wire.countLostReplies();
-  const isStep = (message: WireMessage) => fault.matches(message, traffic.sent);
+  // A step is counted among the exchanges of its own request, which an early fault's trial does not begin with.
+  const earlier = traffic.sent.length;
+  const isStep = (message: WireMessage) => fault.matches(message, traffic.sent.slice(earlier));
   traffic.listenOnce(isStep, (message) => {
     const victim = message.exchange[fault.victim ?? 'from'];
     runner.lastVictim = victim;

@@ -4,6 +4,7 @@ import { trialsOf } from '../../definition/trials.js';
 import { estimateLagMs } from '../../model/lag.js';
 import { createStepMatcher, type GroupLookup, type StepMatcher } from '../../model/step-address.js';
 import { canTear } from '../../model/tearing.js';
+import { listTestedRequests } from '../../model/trials.js';
 import {
   createGroupLookup,
   findWireSteps,
@@ -56,8 +57,10 @@ export interface TrialPlan {
   fault?: AimedFault;
   /** The `name` of the step at which the fault begins. */
   stepName?: string;
-  /** Takes the place of `fault` if the second request is sent after the reply to the first. */
-  workHold?: WorkHold;
+  /** Stops the background work of the first request, if the second is sent after its reply. */
+  workHold?: WorkHold | undefined;
+  /** Set if the two requests do not race. The second gets the `fault`, before the background work of the first. */
+  isEarlyFault?: true;
   /** Whether the fault hits work that goes on after the reply. */
   isInBackground?: boolean;
   /** Whether the step belongs to a job that is redelivered only when its lease has expired. */
@@ -73,6 +76,13 @@ export interface TrialPlan {
   /** For a hold within a transaction: the step that ends it. */
   transactionEnd?: WireStep | undefined;
 }
+
+/** Returns the requests that race, or the one that gets the fault. */
+export function listTestedSteps(plan: TrialPlan): OperationStep[] {
+  return listTestedRequests({ requests: plan.requests, test: plan });
+}
+
+export const isRacePlan = (plan: TrialPlan) => listTestedSteps(plan).length > 1;
 
 /** Stops the background work of a request at a step, for `limit` ns. */
 export interface WorkHold {

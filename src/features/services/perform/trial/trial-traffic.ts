@@ -17,6 +17,8 @@ export interface TrialTraffic {
   /** Like `listen`, but only for the first message that matches. The listener is removed before `action` runs, so that may set another. */
   listenOnce(matches: (message: WireMessage) => boolean, action: (message: WireMessage) => void): void;
   stopListening(): void;
+  /** Calls `watcher` with each message until the returned function is called, whoever listens meanwhile. */
+  watch(watcher: (message: WireMessage) => void): () => void;
   /** Moves the exchanges that are worth keeping to `earlier`, and empties `sent`. */
   beginTrial(): void;
 }
@@ -24,6 +26,7 @@ export interface TrialTraffic {
 /** Starts to collect exchanges. Each is added when its request is sent, and the protocol's decoder later fills in its reply. */
 export function watchTrialTraffic(wire: MemberRunPorts['members']['wire']): TrialTraffic {
   let currentListener: ((message: WireMessage) => void) | undefined;
+  const watchers = new Set<(message: WireMessage) => void>();
   const traffic: TrialTraffic = {
     sent: [],
     earlier: [],
@@ -40,13 +43,19 @@ export function watchTrialTraffic(wire: MemberRunPorts['members']['wire']): Tria
     stopListening() {
       currentListener = undefined;
     },
+    watch(watcher) {
+      watchers.add(watcher);
+      return () => void watchers.delete(watcher);
+    },
     beginTrial() {
+      watchers.clear();
       traffic.earlier = keepRecentExchanges([...traffic.earlier, ...traffic.sent]);
       traffic.sent = [];
     },
   };
   wire.watch((message) => {
     if (!message.isReply) traffic.sent.push(message.exchange);
+    for (const watcher of watchers) watcher(message);
     currentListener?.(message);
   });
   return traffic;

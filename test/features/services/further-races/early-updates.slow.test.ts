@@ -1,0 +1,41 @@
+import { join } from 'node:path';
+import { conformWith, TESTDATA, testWithServers } from './run-service.js';
+
+// An order can be cancelled only until a job ships it, so no script with the usual waits shows what `cancel` does.
+
+const FOLDER = join(TESTDATA, 'redis-services');
+
+function describeShop(hasBug: boolean, hasRules: boolean) {
+  return {
+    name: 'shop',
+    operations: {
+      order: { http: 'POST /orders' },
+      cancel: { http: 'POST /orders/{id}/cancel', args: { id: { from: 'order.body.id' } } },
+      ...(hasRules && { show: { http: 'GET /orders/1', weight: 0 } }),
+    },
+    ...(hasRules && { finalRead: 'show', checks: [join(FOLDER, 'rules.mjs')] }),
+    limits: { patience: '5s' },
+    members: {
+      command: `python3 ${FOLDER}/shop.py`,
+      ports: { http: 3000 },
+      env: { HOST: '{host}', BUG: hasBug ? 'yes' : '' },
+      groups: { store: { use: 'redis' } },
+    },
+  };
+}
+
+const CASES: [hasBug: boolean, hasRules: boolean, only: string, report: RegExp][] = [
+  [true, false, 'during background work', /compare\/not-atomic: .*cancel, sent before the background work of order/],
+  [false, false, 'cancel + ', /pass +compare cancel \+ fault/],
+  [true, true, 'cancel: crash', /fail +cancel: crash of n1 after SETNX/],
+  [false, true, 'cancel: crash', /pass +cancel: crash of n1 after EVAL/],
+];
+
+for (const [hasBug, hasRules, only, report] of CASES) {
+  const system = describeShop(hasBug, hasRules);
+  const title = `${hasRules ? 'rules' : 'trials'} ${hasBug ? 'find a refund that a fault loses' : 'pass an atomic cancellation'}`;
+  testWithServers(system)(title, async () => {
+    const { code, out } = await conformWith(system, ['--sim', '--no-shrink', '--fail-fast', '--only', only]);
+    expect([code, out]).toEqual([Number(hasBug), expect.stringMatching(report)]);
+  });
+}
