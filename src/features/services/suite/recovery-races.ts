@@ -4,7 +4,7 @@ import { toDuration } from '../../search/generate/draws.js';
 import { listScriptedOperations } from '../../search/scripts/lone-scripts.js';
 import { chooseMembers } from '../../search/scripts/script-writer.js';
 import { actorOf, listHandovers, listLaterSteps, mayOwnShortLease, shapeOf } from '../model/recovery-steps.js';
-import { formatStepLabel, type WireStep } from '../model/wire-steps.js';
+import { formatStepLabel, requestTimeOf, type WireStep } from '../model/wire-steps.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';
 import type { ServiceModel } from '../observe/service-model.js';
 import type { FaultedScript, FaultedTrace, RecoveryTracer } from '../observe/trace-recovery.js';
@@ -24,8 +24,11 @@ import { isToleratedAt, type SuiteInputs } from './suite.js';
  *   n1   GET lock   DEL lock is held ................................   SET lock   GET count   SET count
  *   n2                  GET lock   DEL lock   SET lock   GET count   SET count is held ..................
  *
+ * A request may recover only after it has waited, as when it takes over a lock that has not changed for 3 s. A rival that is sent during the
+ * hold would then still be waiting when it ends. So the request is also raced with a rival that began to wait just after it.
+ *
  * A hold must not make a lease expire, because a correct service would then have two owners too. So it lasts only as long as the other side
- * needs if nothing blocks it, like the hold of an ordinary race. Only the wait for another member's timer is longer. That is a pause, so the
+ * needs if nothing blocks it, like the hold of an ordinary race. Only the wait for a timer or a waiting rival is longer. That is a pause, so the
  * held member must tolerate pauses, and it must not own a lease.
  */
 
@@ -53,21 +56,45 @@ const RIVAL_COUNTS = [1, 4];
 /** The steps of one piece of work follow each other within this time. */
 const WORK_MS = 1000;
 
+/** A waiting rival must reach the step second, although both poll at random, and soon enough that the held statement does not time out. */
+const HEAD_STARTS_MS = [100, 300, 1000];
+
+/** The further requests of a race. They are sent when the hold has begun, or else `headStartMs` after the request that will be held. */
+interface Rivals {
+  operations: string[];
+  headStartMs?: number | undefined;
+}
+
+/** Returns whether the step's request has been waiting for its data, as one does that polls a lock until it takes the holder for dead. */
+function hasWaitedFor(step: WireStep, { trace }: Recovery): boolean {
+  const isOwn = (one: WireStep) => requestTimeOf(one) === requestTimeOf(step) && actorOf(one) === actorOf(step);
+  const first = trace.steps.filter((one) => isOwn(one) && one.lagMs < step.lagMs - HEAD_STARTS_MS[0]);
+  return listConflictingSteps(first, [step]).length > 0;
+}
+
 /** Returns the races of `step`, the likeliest to find a bug first. */
 export async function raceRecovery(context: RecoveryContext, recovery: Recovery, step: WireStep): Promise<HeldRace[]> {
   const races: HeldRace[] = [];
   const isInBackground = step.afterReplyMs >= 0;
   if (isInBackground) {
     const same = recovery.withPeer?.steps.find(({ exchange }) => shapeOf(exchange) === shapeOf(step.exchange));
-    races.push(...(await raceWith(context, same ? recovery.withPeer! : recovery, same ?? step, [])));
+    races.push(...(await raceWith(context, same ? recovery.withPeer! : recovery, same ?? step, { operations: [] })));
   }
-  for (const operation of listRivalOperations(context, recovery, step)) {
-    for (const count of context.scripts.pilot.nodes.length > 1 ? RIVAL_COUNTS : [1]) {
-      const found = await raceWith(context, recovery, step, Array(count).fill(operation));
-      races.push(...found);
-      if (found.length > 0) break;
-    }
+  /** Keeps the races of the first attempt in which a rival meets the held step. */
+  async function tryRivals(operation: string, headStartsMs: readonly (number | undefined)[]): Promise<void> {
+    for (const headStartMs of headStartsMs)
+      for (const count of context.scripts.pilot.nodes.length > 1 ? RIVAL_COUNTS : [1]) {
+        const found = await raceWith(context, recovery, step, {
+          operations: Array(count).fill(operation),
+          headStartMs,
+        });
+        races.push(...found);
+        if (found.length > 0) return;
+      }
   }
+  for (const operation of listRivalOperations(context, recovery, step)) await tryRivals(operation, [undefined]);
+  if (hasWaitedFor(step, recovery) && !context.scripts.setup.serialOperations?.includes(step.operation))
+    await tryRivals(step.operation, HEAD_STARTS_MS);
   if (races.length === 0)
     context.omissions.push(
       `A race at ${step.label} in the recovery of ${recovery.crash.operation}: nothing else used its data while it was held.`,
@@ -84,16 +111,16 @@ function listRivalOperations({ scripts, model }: RecoveryContext, { crash }: Rec
   return [...names].filter((name) => !scripts.setup.serialOperations?.includes(name));
 }
 
-/** `rivals` are the operations that are requested when the hold has begun. Returns nothing if nobody meets the held step. */
+/** Returns nothing if nobody meets the held step. */
 async function raceWith(
   context: RecoveryContext,
   recovery: Recovery,
   step: WireStep,
-  rivals: string[],
+  rivals: Rivals,
 ): Promise<HeldRace[]> {
   const { title, faults } = recovery.trace.script;
   const when = step.toTrigger();
-  const { briefHold, limit } = limitHold(context, recovery, step, rivals[0]);
+  const { briefHold, limit } = limitHold(context, recovery, step, rivals);
   const held: FaultedScript = {
     title: `${title}, then ${actorOf(step)} is held at ${step.label}`,
     entries: scriptRivals(context, recovery, step, rivals),
@@ -111,7 +138,8 @@ async function raceWith(
     const next = before && { when: before.toTrigger(), hold: formatScenarioDuration(briefHold), optional: true };
     const ordinal = all.slice(0, i + 1).filter((one) => one.before?.label === before?.label).length;
     const place = before ? `reaches ${formatStepLabel(before.label, ordinal)}` : 'has written';
-    const rival = rivals[0] ?? actorOf(after);
+    const [operation = actorOf(after)] = rivals.operations;
+    const rival = rivals.headStartMs === undefined ? operation : `a waiting ${operation}`;
     return {
       name: `recovery hold ${step.label} until ${rival} ${place} after ${recovery.crash.name}`,
       title: `${held.title} until ${rival} ${place}`,
@@ -122,29 +150,34 @@ async function raceWith(
 }
 
 /** Returns the longest holds in ns: `limit` for the step, and `briefHold` for a write of its rival. */
-function limitHold({ inputs, model }: RecoveryContext, { trace }: Recovery, step: WireStep, rival: string | undefined) {
+function limitHold(
+  { inputs, model }: RecoveryContext,
+  { trace }: Recovery,
+  step: WireStep,
+  { operations: [rival], headStartMs }: Rivals,
+) {
   const { backgroundHold, connecting } = serviceWaitsOf();
   const restMs = listLaterSteps(step, trace.steps).map(({ lagMs }) => lagMs - step.lagMs);
   const rivalMs = model.found.filter(({ operation }) => operation === rival).map(({ lagMs }) => lagMs);
   const workMs = Math.max(0, ...[...restMs, ...rivalMs].filter((ms) => ms < WORK_MS));
   const briefHold = Math.min(backgroundHold, 2 * (1e6 * Math.ceil(workMs) + connecting));
   const mayAwaitTimer =
-    rival === undefined &&
+    (rival === undefined || headStartMs !== undefined) &&
     isToleratedAt(inputs, 'pause', step.exchange.from) &&
     !mayOwnShortLease(step, trace.exchanges, backgroundHold);
   return { briefHold, limit: mayAwaitTimer ? backgroundHold : briefHold };
 }
 
 /** Cuts the script after the last request before the step. The rivals are timed from that request, and have clients of their own. */
-function scriptRivals(context: RecoveryContext, recovery: Recovery, step: WireStep, rivals: string[]): object[] {
+function scriptRivals(context: RecoveryContext, recovery: Recovery, step: WireStep, rivals: Rivals): object[] {
   const { scripts } = context;
   const { script, requests } = recovery.trace;
   const { index, time } = requests.findLast((one) => one.time <= step.time)!;
   const members = chooseMembers(scripts);
   const others = members.filter((name) => name !== actorOf(step));
-  const after = toDuration(Math.ceil((step.time - time) / 1e6) + 1);
+  const after = toDuration(rivals.headStartMs ?? Math.ceil((step.time - time) / 1e6) + 1);
   const { request } = recovery.crash.script.writer!;
-  const further = rivals.map((name, i) => ({
+  const further = rivals.operations.map((name, i) => ({
     ...request(name, others[i % others.length] ?? members[0], `c${scripts.pilot.nodes.length + i + 1}`),
     after,
   }));
@@ -152,7 +185,7 @@ function scriptRivals(context: RecoveryContext, recovery: Recovery, step: WireSt
   return [
     ...script.entries.slice(0, index),
     last,
-    ...scriptEnd(context, recovery, further.length > 0 ? undefined : step),
+    ...scriptEnd(context, recovery, further.length > 0 && rivals.headStartMs === undefined ? undefined : step),
   ];
 }
 
@@ -165,17 +198,19 @@ export function scriptLongWait({ model }: RecoveryContext): object[] {
   ];
 }
 
+/** The second fault may hit the first request, and the next may time out while it recovers. The third shows that the service works. */
+const PROBES = 3;
+
 /**
  * Ends a script that was cut after a request. It waits for the `step` that follows that request, and then for another recovery, which may
- * need a request.
+ * need a request. That recovery may outlast its client's timeout, so each request then waits as long as the first recovery took.
  */
-export function scriptEnd(context: RecoveryContext, { crash }: Recovery, step: WireStep | undefined): object[] {
+export function scriptEnd(context: RecoveryContext, { crash, steps }: Recovery, step: WireStep | undefined): object[] {
   const untilStep = step !== undefined && step.afterReplyMs >= 0 ? [{ wait: toDuration(Math.ceil(step.lagMs)) }] : [];
   const [first] = chooseMembers(context.scripts);
-  return [
-    ...untilStep,
-    ...scriptLongWait(context),
-    ...crash.script.probe!(first),
-    { wait: context.model.waits.between },
-  ];
+  const { between } = context.model.waits;
+  const recoveryMs = Math.max(...steps.map(({ lagMs }) => lagMs)) + parseDuration(between)! / 1e6;
+  const probes = [...crash.script.probe!(first), ...crash.script.probe!(first)].slice(0, PROBES);
+  const pause = { wait: toDuration(Math.ceil(recoveryMs)) };
+  return [...untilStep, ...scriptLongWait(context), ...probes.flatMap((probe) => [probe, pause])];
 }

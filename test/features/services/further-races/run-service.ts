@@ -26,8 +26,9 @@ export function writeSystemFile(system: object): string {
   return file;
 }
 
-export function testWithServers(system: object) {
-  return testUnlessMissing(probeNativeLink(), findMissingServer(clusterOf(openSystemFile(writeSystemFile(system)))!));
+export function testWithServers(system: object, ...alsoMissing: (string | undefined)[]) {
+  const missingServer = findMissingServer(clusterOf(openSystemFile(writeSystemFile(system)))!);
+  return testUnlessMissing(probeNativeLink(), missingServer, ...alsoMissing);
 }
 
 export function conformWith(system: object, flags: readonly string[]) {
