@@ -122,7 +122,8 @@ function measureUnpaused(history: History, members: readonly string[], from: num
   let unpaused = time[to] - time[from];
   let countedUntil = from;
   for (const { options, begin, end } of pausesOf(history)) {
-    const [start, stop] = [Math.max(begin, countedUntil), Math.min(end, to)];
+    const start = Math.max(begin, countedUntil);
+    const stop = Math.min(end, to);
     if (start >= stop || !members.some((member) => [options.nodes].flat().includes(member))) continue;
     unpaused -= time[stop] - time[start];
     countedUntil = stop;

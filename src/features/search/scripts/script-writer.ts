@@ -46,6 +46,11 @@ export function chooseMembers({ pilot: { nodes }, hasLeader }: ScriptContext): s
   return members.length > 1 ? members : [members[0], members[0]];
 }
 
+/** A system may keep its session guarantees only for a client that stays with one member, unless it is linearizable. */
+export function mayChangeMember({ pilot, setup }: ScriptContext): boolean {
+  return setup.anyNode === true || pilot.checks.some(({ name }) => name === 'linearizability');
+}
+
 /**
  * Returns the functions that write one script. They remember what they have written, so each script needs a writer of its own.
  * If `choice` is given, it is the number of every draw that requests share: 0 gives each such argument its lowest value.
@@ -64,9 +69,8 @@ export function createScriptWriter(inputs: ScriptContext, choice?: number) {
   const sent = new Set<string>();
   // Numbers the requests, after those of `given`. An operation may use the number to make a value unique.
   let count = given.length;
-  // A system may keep its session guarantees only for a client that stays with one member, unless it is linearizable.
-  // So by default each member has its own client, and `c1` sends everything only if a client may change members.
-  const mayChangeMember = setup.anyNode || pilot.checks.some(({ name }) => name === 'linearizability');
+  // Each member has its own client, and `c1` sends everything only if a client may change members.
+  const hasOneClient = mayChangeMember(inputs);
 
   let actor: { user?: string | undefined; changed?: ChangedDraw | undefined } = {};
 
@@ -107,13 +111,18 @@ export function createScriptWriter(inputs: ScriptContext, choice?: number) {
   function request(
     name: string,
     at: string,
-    client = `c${mayChangeMember ? 1 : nodes.indexOf(at) + 1}`,
+    client = `c${hasOneClient ? 1 : nodes.indexOf(at) + 1}`,
     changed = actor.changed,
     user = chooseUser(name),
   ) {
     const args = { ...drawArguments(name, at, client, changed).args, ...(user && { [USER_ARGUMENT]: user }) };
-    const serving = nodesServing(operations[name], args, placement) ?? nodes;
     sent.add(`${name} ${user}`);
+    return address(name, args, at, client);
+  }
+
+  /** Like `request`, for arguments that the caller has chosen. */
+  function address(name: string, args: Record<string, unknown>, at: string, client: string) {
+    const serving = nodesServing(operations[name], args, placement) ?? nodes;
     return {
       client,
       at: serving.includes(at) ? at : serving[nodes.indexOf(at) % serving.length],
@@ -162,7 +171,7 @@ export function createScriptWriter(inputs: ScriptContext, choice?: number) {
     return [...after.flatMap((name) => send(name, users.find(Boolean))), ...subjects.flatMap(sendSources)];
   }
 
-  return { actAs, drawArguments, request, requestEverywhere, prepare };
+  return { actAs, address, drawArguments, request, requestEverywhere, prepare };
 }
 
 /** Returns the first user who sends all of these operations that have users. The usual races are between that user's requests. */

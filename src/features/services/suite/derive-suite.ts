@@ -16,7 +16,13 @@ import { disturbRecoveries } from './recovery-scenarios.js';
 import { reviewOverlap } from './serial-adapter.js';
 import { observeSpecialStates } from './special-races.js';
 import { describeUnseenWrites, faultEachStep, selectStepFaults } from './step-fault-scenarios.js';
-import { createSuiteScenario, type DerivedSuite, type ScriptTracer, type SuiteInputs } from './suite.js';
+import {
+  createScriptScenario,
+  createSuiteScenario,
+  type DerivedSuite,
+  type ScriptTracer,
+  type SuiteInputs,
+} from './suite.js';
 
 /**
  * Derives the test suite of a service that has no scenario files. It first sends each operation without faults, and
@@ -152,7 +158,7 @@ async function scriptForRules(
   // Each pair has one usual race, and `variants` of it with other arguments or in another state.
   const chosen = pairs.forRules.map(({ script }) => script());
   const races = [...chosen, ...chosen.flatMap(({ variants }) => variants)];
-  const stepFaults = model && faultEachStep(inputs, model);
+  const stepFaults = model && faultEachStep(inputs, scripts, model);
   const holds = model && (await holdEachRace(races, model, inputs.maxSteps));
   const overlap =
     model && trace && !isCompared && races.length > 0 ? await reviewOverlap(inputs, races[0], trace) : undefined;
@@ -162,17 +168,13 @@ async function scriptForRules(
     ...(stepFaults && { steps: stepFaults.steps }),
     whyUnknown: overlap?.whyUnknown,
     scenarios: [
-      ...[...serial, ...races].map(({ name, title, entries }) =>
-        createSuiteScenario(inputs, name, title, { steps: entries }),
-      ),
+      ...[...serial, ...races].map((script) => createScriptScenario(inputs, scripts, script)),
       createSuiteScenario(inputs, 'concurrent requests', 'concurrent requests', {
         workload: { ...chooseLoad(inputs, { ...CONCURRENT_LOAD, hasFaults: false }), operations },
         ...(pilot.host === 'sim' && { network: { delay: { exponential: '1ms' } } }),
       }),
       ...(stepFaults?.scenarios ?? []),
-      ...(holds?.chosen ?? []).map(({ name, title, entries, faults }) =>
-        createSuiteScenario(inputs, name, title, { steps: entries, faults }),
-      ),
+      ...(holds?.chosen ?? []).map((hold) => createScriptScenario(inputs, scripts, hold)),
       ...(recoveries?.scenarios ?? []),
       ...faultEachGroup(inputs, model?.lagMs ?? 0, model?.leaseMs ?? 0),
     ],

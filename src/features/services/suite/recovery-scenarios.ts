@@ -21,7 +21,14 @@ import { serviceWaitsOf } from '../waits.js';
 import { type HeldRace, limitHolds } from './pair-holds.js';
 import { type Recovery, type RecoveryContext, raceRecovery, scriptEnd, scriptLongWait } from './recovery-races.js';
 import { createTitleNumbering, type FoundStep, selectStepFaults } from './step-fault-scenarios.js';
-import { createSuiteScenario, type DerivedSuite, isToleratedAt, type ScriptTracer, type SuiteInputs } from './suite.js';
+import {
+  createScriptScenario,
+  createSuiteScenario,
+  type DerivedSuite,
+  isToleratedAt,
+  type ScriptTracer,
+  type SuiteInputs,
+} from './suite.js';
 
 /**
  * Writes the scenarios that disturb the recovery from a crash, for a system that has rules of its own. Code that takes over a lock, sweeps
@@ -49,8 +56,8 @@ export async function disturbRecoveries(
     return { scenarios: [], omissions: [`Races and faults during the recovery from a crash: that needs ${need}.`] };
   }
   const makeDistinct = createTitleNumbering();
-  const toScenario = ({ name, title, entries, faults }: HeldRace) =>
-    createSuiteScenario(inputs, name, makeDistinct(title), { steps: entries, faults }, model.leaseMs);
+  const toScenario = (race: HeldRace) =>
+    createScriptScenario(inputs, scripts, { ...race, title: makeDistinct(race.title) }, model.leaseMs);
   const tracer = createRecoveryTracer(inputs, model, ({ title, entries, faults }) =>
     trace(createSuiteScenario(inputs, title, title, { steps: entries, faults }, model.leaseMs).scenario),
   );

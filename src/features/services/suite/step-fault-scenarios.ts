@@ -6,12 +6,13 @@ import { toDuration } from '../../search/generate/draws.js';
 import { hasFinalRead } from '../../search/generate/load.js';
 import type { StepFault } from '../model/step-faults.js';
 import { createGroupLookup, type WireStep } from '../model/wire-steps.js';
+import type { ScriptInputs } from '../observe/script-inputs.js';
 import type { ServiceModel } from '../observe/service-model.js';
 import type { TracedSteps } from '../observe/trace-steps.js';
 import { chooseSteps } from '../plan/choose-steps.js';
 import { isVisibleWrite } from '../plan/unseen-writes.js';
 import {
-  createSuiteScenario,
+  createScriptScenario,
   type DerivedScenario,
   isToleratedAt,
   MAX_DERIVED_TITLE,
@@ -77,6 +78,7 @@ export function describeUnseenWrites(inputs: SuiteInputs, updates: readonly stri
 /** Returns the scenarios, the number of steps that were found, and what is not tested. */
 export function faultEachStep(
   inputs: SuiteInputs,
+  scripts: ScriptInputs,
   model: ServiceModel,
 ): { scenarios: DerivedScenario[]; steps: number; omissions: string[] } {
   const { allowed, omissions } = selectStepFaults(inputs, model);
@@ -90,11 +92,10 @@ export function faultEachStep(
     // A queue redelivers the job of a crashed worker when its lease expires. The script's own last wait counts toward that.
     const leaseWaitMs = step.isLeased ? model.leaseWaitMs - parseDuration(model.waits.last)! / 1e6 : 0;
     return step.faults.map(({ kind, member, title, toFaultEntry }) => {
-      const steps = scriptFault(inputs, step.script, member, leaseWaitMs, model.idle.isRealTime);
+      const entries = scriptFault(inputs, step.script, member, leaseWaitMs, model.idle.isRealTime);
       const distinctTitle = makeDistinct(`${operation}: ${title}`);
-      const fields = { steps, faults: [toFaultEntry()] };
-      const created = createSuiteScenario(inputs, `${kind} ${name}`, distinctTitle, fields, model.leaseMs);
-      return { ...created, step: id };
+      const script = { name: `${kind} ${name}`, title: distinctTitle, entries, faults: [toFaultEntry()] };
+      return { ...createScriptScenario(inputs, scripts, script, model.leaseMs), step: id };
     });
   });
   return { scenarios, steps: total, omissions: [...omissions, ...leftOut] };

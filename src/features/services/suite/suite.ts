@@ -7,8 +7,10 @@ import { selectFaultKinds } from '../../search/generate/fault-model.js';
 import { chooseRequirements } from '../../search/generate/generate.js';
 import type { SystemProfile } from '../../search/generate/profile.js';
 import { deriveScenario } from '../../search/generate/setups.js';
+import type { ScriptContext } from '../../search/scripts/script-context.js';
 import type { OperationRow } from '../model/operation-row.js';
 import type { TracedRun, TraceSettings } from '../model/traced-run.js';
+import { scriptClosingReads } from './closing-reads.js';
 
 /**
  * The types and helpers that all parts of a derived suite share. A derived suite is the set of scenarios that is
@@ -117,6 +119,18 @@ export function createSuiteScenario(
     ...chooseRequirements(inputs, { backoffMs: extraPatienceMs }),
   });
   return { name, scenario };
+}
+
+/** Returns the scenario of a script for the user's checks, which ends by reading what it has written. */
+export function createScriptScenario(
+  inputs: SuiteInputs,
+  scripts: ScriptContext,
+  { name, title, entries, faults }: { name: string; title: string; entries: readonly object[]; faults?: object[] },
+  extraPatienceMs = 0,
+): DerivedScenario {
+  const breaksConnections = faults?.some((fault) => !('hold' in fault || 'delay' in fault));
+  const steps = [...entries, ...scriptClosingReads(scripts, entries, breaksConnections)];
+  return createSuiteScenario(inputs, name, title, { steps, ...(faults && { faults }) }, extraPatienceMs);
 }
 
 /** Returns whether the system claims to tolerate this kind of fault at this member. */

@@ -1,0 +1,68 @@
+import { USER_ARGUMENT } from '../../../history/event.js';
+import { canonicalJson } from '../../../history/json/exact-json.js';
+import { accountsInArguments } from '../../../run/clients/operation.js';
+import { listScriptedOperations } from '../../search/scripts/lone-scripts.js';
+import type { ScriptContext } from '../../search/scripts/script-context.js';
+import { chooseMembers, createScriptWriter, mayChangeMember } from '../../search/scripts/script-writer.js';
+import { operationOfRequest, type WrittenRequest } from '../model/trials.js';
+
+/**
+ * A race or a fault may leave harm that only a read shows, such as a stale entry in a cache. So each script for the user's checks ends by
+ * reading what it has written: first from the session of each update, and then at each member. If c1 has saved the key `a` at n1:
+ *
+ *   {client: c1, at: n1, do: {load: {key: a}}}   the writer's session, which also goes to n2 if a client may change members
+ *   {client: c2, at: n2, do: {load: {key: a}}}   a new client for each member at which nobody has sent that read yet
+ */
+
+type Arguments = Record<string, unknown>;
+type ScriptRequest = WrittenRequest & { client: string; at: string };
+
+/**
+ * Returns the reads that end a script. After a fault, a member's first request may find a dead connection, so with `hasFault` each is sent
+ * twice. A read that takes an argument from an earlier result is left out, because that request may have failed.
+ */
+export function scriptClosingReads(inputs: ScriptContext, entries: readonly object[], hasFault = false): object[] {
+  const { operations } = inputs.pilot.definition;
+  const { updates, reads } = listScriptedOperations(inputs);
+  const { address, drawArguments } = createScriptWriter(inputs);
+  const members = [...new Set(chooseMembers(inputs))];
+  const sent = listRequests(entries);
+  const lastClient = Math.max(0, ...sent.map(({ client }) => Number(client.slice(1))));
+
+  /** Returns the arguments with which `read` shows the key or the accounts of an update. */
+  function listArguments(read: string, update: ScriptRequest): Arguments[] {
+    const name = operationOfRequest(update);
+    const written: Arguments = Object(update.do)[name] ?? {};
+    const { users } = operations[read];
+    const args = drawArguments(read, update.at, update.client).args;
+    if (users) args[USER_ARGUMENT] = users.find((user) => user === written[USER_ARGUMENT]) ?? users[0];
+    if ('key' in args && typeof written.key === typeof args.key) args.key = written.key;
+    const accounts = 'account' in args ? accountsInArguments(operations[name], written) : [];
+    return accounts.length > 0 ? accounts.map((account) => ({ ...args, account })) : [args];
+  }
+
+  const wanted = sent
+    .filter((request) => updates.includes(operationOfRequest(request)))
+    .flatMap((update) =>
+      reads
+        .filter((read) => !operations[read].references?.length)
+        .flatMap((read) => listArguments(read, update).map((args) => ({ read, args, update }))),
+    );
+  const inSession = wanted.flatMap(({ read, args, update: { client, at } }) =>
+    [at, ...(mayChangeMember(inputs) ? members : [])].map((member) => address(read, args, member, client)),
+  );
+  const atEachMember = wanted
+    .flatMap(({ read, args }) => members.map((member, i) => address(read, args, member, `c${lastClient + i + 1}`)))
+    .filter(
+      (one) => !inSession.some((other) => other.at === one.at && canonicalJson(other.do) === canonicalJson(one.do)),
+    );
+  const distinct = [...new Map([...inSession, ...atEachMember].map((one) => [canonicalJson(one), one])).values()];
+  return hasFault ? [...distinct, ...distinct] : distinct;
+}
+
+function listRequests(entries: readonly object[]): ScriptRequest[] {
+  return entries.flatMap((entry) => {
+    if ('together' in entry) return listRequests(entry.together as object[]);
+    return 'do' in entry ? (entry as ScriptRequest) : [];
+  });
+}
