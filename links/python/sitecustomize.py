@@ -19,8 +19,8 @@ def _refuse(reason):
 def _run_link():
     # type: () -> None
     version = sys.version_info[:2]
-    if version < (3, 9):
-        _refuse('it runs on Python ' + sys.version.split()[0] + ', and the simulator needs 3.9 or newer')
+    if version < (3, 15):
+        _refuse('it runs on Python ' + sys.version.split()[0] + ', and the simulator needs 3.15 or newer')
         return
     sys.dont_write_bytecode = True
     from touchstone_link import server

@@ -1,7 +1,5 @@
 """Reads and writes the frames of the lockstep protocol."""
 
-from __future__ import annotations
-
 import enum
 import io
 import os

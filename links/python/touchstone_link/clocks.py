@@ -1,7 +1,5 @@
 """Virtual replacements for the clocks in `time` and `datetime`, and for sleeping."""
 
-from __future__ import annotations
-
 import datetime
 import gc
 import logging
@@ -31,7 +29,7 @@ _equal_readings = 0
 
 def start() -> None:
     # `logging` read the real clock when the server imported it, and computes `relativeCreated` from that.
-    vars(logging)['_startTime'] = wall_ns() if sys.version_info >= (3, 13) else wall()
+    vars(logging)['_startTime'] = wall_ns()
 
 
 def monotonic_ns() -> int:
@@ -112,14 +110,14 @@ def patch_datetime() -> None:
         return cls.fromtimestamp(wall(), tz)
 
     def utcnow(cls: type[datetime.datetime]) -> datetime.datetime:
-        return now(cls, datetime.timezone.utc).replace(tzinfo=None)
+        return now(cls, datetime.UTC).replace(tzinfo=None)
 
     def today(cls: type[datetime.date]) -> datetime.date:
         return cls.fromtimestamp(wall())
 
     _writable_attributes(datetime.datetime).update(now=classmethod(now), utcnow=classmethod(utcnow))
     _writable_attributes(datetime.date).update(today=classmethod(today))
-    (getattr(sys, '_clear_internal_caches', None) or sys._clear_type_cache)()
+    sys._clear_internal_caches()
 
 
 def _writable_attributes(builtin_class: type) -> dict[str, Any]:

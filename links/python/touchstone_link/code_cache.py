@@ -1,7 +1,5 @@
 """Compiles each source file once for all incarnations, without writing to `__pycache__` folders."""
 
-from __future__ import annotations
-
 import gc
 import marshal
 import os

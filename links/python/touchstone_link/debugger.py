@@ -1,7 +1,5 @@
 """Stops the program in pdb, for `replay --inspect`."""
 
-from __future__ import annotations
-
 import io
 import os
 import posix

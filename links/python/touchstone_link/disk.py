@@ -5,8 +5,6 @@ the real call and, if that succeeds, reports the change. Only syncs are never re
 modification time is set from the virtual clock.
 """
 
-from __future__ import annotations
-
 import errno
 import fcntl
 import itertools

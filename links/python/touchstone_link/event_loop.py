@@ -1,7 +1,5 @@
 """An asyncio event loop that waits for the simulator instead of for sockets."""
 
-from __future__ import annotations
-
 import asyncio
 import collections
 import concurrent.futures

@@ -3,8 +3,6 @@
 Only the lowest layer of a file object is replaced. Python's own buffers stay, so a crash loses unflushed data.
 """
 
-from __future__ import annotations
-
 import contextlib
 import importlib
 import io
@@ -110,14 +108,13 @@ def replacements() -> patching.Replacements:
 def adapt_standard_library() -> None:
     """Makes `pathlib`, `shutil` and `tempfile` use the replaced functions, which must already be in place."""
     temp_folder = os.environ.get('TMPDIR') or '/tmp'  # `tempfile` would find it by writing a file there.
-    # These two keep functions of `os` in classes and default arguments, so they have to be imported again.
-    for name in ('tempfile', 'pathlib') if sys.version_info < (3, 11) else ('tempfile',):
-        sys.modules.pop(name, None)
+    # `tempfile` keeps functions of `os` in classes and default arguments, so it has to be imported again.
+    sys.modules.pop('tempfile', None)
     vars(importlib.import_module('tempfile')).update(_O_TMPFILE_WORKS=False, tempdir=temp_folder)
     vars(shutil).update(_USE_CP_SENDFILE=False, _USE_CP_COPY_FILE_RANGE=False, _HAS_FCOPYFILE=False)
-    if sys.version_info >= (3, 14):  # `Path.copy` would copy in the kernel too.
-        copying = vars(importlib.import_module('pathlib._os'))
-        copying.update(_ficlone=None, _fcopyfile=None, _copy_file_range=None, _sendfile=None)
+    # `Path.copy` would copy in the kernel too.
+    copying = vars(importlib.import_module('pathlib._os'))
+    copying.update(_ficlone=None, _fcopyfile=None, _copy_file_range=None, _sendfile=None)
 
 
 def replace_standard_streams() -> None:

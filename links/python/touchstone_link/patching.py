@@ -1,7 +1,5 @@
 """Replaces built-in functions throughout the interpreter."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Callable, Iterable, Mapping
@@ -15,7 +13,7 @@ _UNPATCHED_MODULES = ('touchstone_link', 'posix', '_io')
 
 
 def by_name(module: ModuleType, **replacements: Function) -> Replacements:
-    """Pairs a module's functions with their replacements. Skips those that this platform or version lacks."""
+    """Pairs a module's functions with their replacements. Skips those that this platform lacks."""
     return {getattr(module, name): new for name, new in replacements.items() if hasattr(module, name)}
 
 

@@ -1,7 +1,5 @@
 """asyncio's transports for stdin and stdout."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import Any
 

@@ -1,7 +1,5 @@
 """`select`, `poll` and `selectors`. A program can wait only for the descriptors of the stdio transport."""
 
-from __future__ import annotations
-
 import math
 import os
 import select

@@ -1,7 +1,5 @@
 """The process as the program sees it: its ID, its signals, and the ways in which it can exit."""
 
-from __future__ import annotations
-
 import _thread
 import os
 import posix

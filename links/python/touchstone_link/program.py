@@ -1,7 +1,5 @@
 """Runs the user's program as the interpreter would have, had the link not taken over."""
 
-from __future__ import annotations
-
 import atexit
 import os
 import runpy
@@ -25,23 +23,12 @@ def from_command_line() -> Program:
     option = sys.argv[0]
     if option not in ('-m', '-c'):
         return Program('', option)
-    arguments = _interpreter_arguments()
+    arguments = sys.orig_argv
     position = len(arguments) - len(sys.argv)
     target = arguments[position]
     if target.startswith('-'):  # as in `-umnode`
         target = target.partition(option[1])[2]
     return Program(option, target)
-
-
-def _interpreter_arguments() -> list[str]:
-    if sys.version_info >= (3, 10):
-        return sys.orig_argv
-    else:
-        import ctypes
-
-        count, values = ctypes.c_int(), ctypes.POINTER(ctypes.c_wchar_p)()
-        ctypes.pythonapi.Py_GetArgcArgv(ctypes.byref(count), ctypes.byref(values))
-        return [values[index] for index in range(count.value)]
 
 
 def find_problem(program: Program) -> str | None:
@@ -89,7 +76,7 @@ def _customize_site() -> None:
 
 def _apply_lazy_imports() -> None:
     """The interpreter applies `-X lazy_imports=all` once it has imported `site`, which never happens under the link."""
-    if sys.version_info >= (3, 15) and getattr(sys.flags, 'lazy_imports', -1) == 1:
+    if getattr(sys.flags, 'lazy_imports', -1) == 1:
         sys.set_lazy_imports('all')
 
 
@@ -114,7 +101,7 @@ def _execute(program: Program) -> None:
 
 
 def _prepend_to_path(folder: str) -> None:
-    if not getattr(sys.flags, 'safe_path', False):
+    if not sys.flags.safe_path:
         sys.path.insert(0, folder)
 
 

@@ -1,7 +1,5 @@
 """Derives every source of randomness from the incarnation's seed."""
 
-from __future__ import annotations
-
 import os
 import random
 import sys

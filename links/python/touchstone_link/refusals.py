@@ -1,7 +1,5 @@
 """Refuses whatever would escape the simulation."""
 
-from __future__ import annotations
-
 import _posixsubprocess
 import _thread
 import faulthandler
@@ -168,7 +166,7 @@ def replacements() -> patching.Replacements:
         **patching.by_name(os, sendfile=copy_in_kernel, copy_file_range=copy_in_kernel, splice=copy_in_kernel),
         **patching.by_name(os, timerfd_create=refusal('creates a kernel timer'), statx=refusal('calls os.statx')),
     }
-    if sys.version_info >= (3, 14) and importlib.util.find_spec('_interpreters'):
+    if importlib.util.find_spec('_interpreters'):
         # Another interpreter has its own modules, and so the real clocks and files.
         refused[importlib.import_module('_interpreters').create] = refusal('starts another interpreter')
     return refused

@@ -4,8 +4,6 @@ The server never runs the user's code. It therefore has no threads and has not i
 frameworks, either of which would make forking unsafe.
 """
 
-from __future__ import annotations
-
 import gc
 import importlib
 import os

@@ -1,7 +1,5 @@
 """The standard input of a node that uses the stdio transport. Each delivery is one line of it."""
 
-from __future__ import annotations
-
 import errno
 import io
 import os

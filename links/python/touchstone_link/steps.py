@@ -1,7 +1,5 @@
 """The link's side of a step: hands control to the simulator, and records the time and deliveries that it returns."""
 
-from __future__ import annotations
-
 import collections
 import importlib.util
 import json

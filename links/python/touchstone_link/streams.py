@@ -1,7 +1,5 @@
 """Tracks which descriptors refer to stdin, stdout and stderr, as the program duplicates, opens and closes them."""
 
-from __future__ import annotations
-
 import os
 import re
 from typing import Any

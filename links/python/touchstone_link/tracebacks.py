@@ -1,7 +1,5 @@
 """Describes stacks and exceptions in terms of the user's code."""
 
-from __future__ import annotations
-
 import itertools
 import os
 import sys
@@ -52,9 +50,7 @@ def format_stack(frame: FrameType | None) -> str:
 
 
 def _group_members(error: BaseException) -> tuple[BaseException, ...]:
-    if sys.version_info >= (3, 11) and isinstance(error, BaseExceptionGroup):  # noqa: F821
-        return error.exceptions
-    return ()
+    return error.exceptions if isinstance(error, BaseExceptionGroup) else ()
 
 
 def _without_link(stack: traceback.StackSummary) -> list[traceback.FrameSummary]:

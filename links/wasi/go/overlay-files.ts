@@ -88,13 +88,6 @@ func touchstoneIsRuntime(pc uintptr) bool {
 	return len(name) > len(prefix) && name[:len(prefix)] == prefix
 }
 
-// TouchstoneCallerPC returns the return address of its caller. Before Go 1.24, only the runtime has an intrinsic for that.
-func TouchstoneCallerPC() uintptr {
-	var pcs [1]uintptr
-	callers(2, pcs[:])
-	return pcs[0]
-}
-
 // TouchstoneRefuse ends the simulation. The link replaces the @ in why with the source line.
 func TouchstoneRefuse(why string) {
 	pcs := make([]uintptr, 64)

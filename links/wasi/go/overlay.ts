@@ -6,9 +6,6 @@ import { ADDED_GO_FILES } from './overlay-files.js';
  * the line numbers in stack traces remain true.
  */
 
-/** The first release with the wasip1 port. */
-export const OLDEST_GO_MINOR = 21;
-
 /** The standard library is not as an edit expects. Leaving the edit out would silently explore less. */
 export class OverlayError extends Error {
   override name = 'OverlayError';
@@ -23,8 +20,8 @@ interface Edit {
  * Returns the changed and added files, by their path in GOROOT/src. `read` returns undefined for a file that does not
  * exist. Throws OverlayError.
  */
-export function deriveOverlay(minor: number, read: (path: string) => string | undefined): Record<string, string> {
-  const edited = Object.entries(listEdits(minor)).map(([path, edits]) => {
+export function deriveOverlay(read: (path: string) => string | undefined): Record<string, string> {
+  const edited = Object.entries(listEdits()).map(([path, edits]) => {
     let text = read(path);
     if (text === undefined) throw new OverlayError(`${path} is missing`);
     for (const { pattern, replace } of edits) {
@@ -36,9 +33,9 @@ export function deriveOverlay(minor: number, read: (path: string) => string | un
   return { ...Object.fromEntries(edited), ...ADDED_GO_FILES };
 }
 
-function listEdits(minor: number): Record<string, Edit[]> {
-  const runtimePoint = `TouchstonePoint(${minor < 24 ? 'getcallerpc()' : 'sys.GetCallerPC()'})`;
-  const caller = minor < 24 ? 'touchstone.TouchstoneCallerPC()' : 'touchstoneSys.GetCallerPC()';
+function listEdits(): Record<string, Edit[]> {
+  const runtimePoint = 'TouchstonePoint(sys.GetCallerPC())';
+  const caller = 'touchstoneSys.GetCallerPC()';
   const point = `touchstone.TouchstonePoint(${caller})`;
   const before = (receiver: string, ...names: string[]) => names.map((name) => atStart(receiver, name, point));
   const lock = (mutex: string, isShared: number) =>
@@ -78,21 +75,14 @@ function listEdits(minor: number): Record<string, Edit[]> {
     'sync/waitgroup.go': before('WaitGroup', 'Add', 'Done', 'Wait'),
     'sync/cond.go': before('Cond', 'Wait', 'Signal', 'Broadcast'),
     'sync/map.go': before('Map', ...mapMethods),
-    ...((minor === 24 || minor === 25) && { 'sync/hashtriemap.go': before('Map', ...mapMethods) }),
     'sync/atomic/value.go': before('Value', ...atomicMethods),
-    'sync/atomic/type.go': [
-      ...before('Pointer\\[T\\]', ...atomicMethods),
-      // The other methods call the functions below. TouchstoneCallerPC does not see into which function they were inlined.
-      ...(minor < 24
-        ? ['Int32', 'Int64', 'Uint32', 'Uint64'].flatMap((type) => before(type, 'Add', ...atomicMethods))
-        : []),
-      ...(minor < 24 ? before('Bool', ...atomicMethods) : []),
-    ],
+    // The methods of the other types call the functions below.
+    'sync/atomic/type.go': before('Pointer\\[T\\]', ...atomicMethods),
     'sync/atomic/asm.s': [
       { pattern: new RegExp(`^TEXT ·(${ATOMIC_FUNCTION})\\(`, 'gm'), replace: (_, name) => `TEXT ·touchstone${name}(` },
     ],
     'sync/atomic/doc.go': [wrapAtomicFunctions(point)],
-    ...(minor >= 24 && { 'sync/atomic/doc_64.go': [wrapAtomicFunctions(point)] }),
+    'sync/atomic/doc_64.go': [wrapAtomicFunctions(point)],
     // A loop that polls the clock must let other goroutines run.
     'time/time.go': before('', 'Now', 'Since', 'Until'),
     'time/zoneinfo_wasip1.go': [

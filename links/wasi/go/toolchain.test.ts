@@ -9,8 +9,8 @@ afterAll(() => rmSync(root, { recursive: true }));
 const install = (GOVERSION: string) => () =>
   installOverlay({ GOROOT: root, GOVERSION, GOCACHE: root, GOMODCACHE: '', GOFLAGS: '', GOMOD: '' });
 
-test('a release without the WASI port is refused', () => {
-  expect(install('go1.20.14')).toThrow('needs Go 1.21 or later, but this is go1.20.14');
+test('an older release is refused', () => {
+  expect(install('go1.26.8')).toThrow('needs Go 1.27 or later, but this is go1.26.8');
 });
 
 test('a standard library that an edit does not fit is refused', () => {

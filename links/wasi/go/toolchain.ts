@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { deriveOverlay, OLDEST_GO_MINOR, OverlayError } from './overlay.js';
+import { deriveOverlay, OverlayError } from './overlay.js';
 
 /** A program cannot be built. The first line of the message completes the sentence "it cannot be simulated:". */
 export class GoBuildError extends Error {
@@ -12,6 +12,7 @@ export class GoBuildError extends Error {
 /** The Go that builds the program. It is not the `go` of the command if go.mod or GOTOOLCHAIN selects another. */
 export type GoToolchain = Record<'GOROOT' | 'GOVERSION' | 'GOCACHE' | 'GOMODCACHE' | 'GOFLAGS' | 'GOMOD', string>;
 
+const OLDEST_GO_MINOR = 27;
 /** The newest release on which the overlay has been tested. A later one is tried all the same. */
 const TESTED_RELEASE = 'go1.27.5';
 
@@ -43,10 +44,10 @@ export function refuseToolchain({ GOVERSION }: GoToolchain, why: string): GoBuil
   );
 }
 
-/** Returns the 27 of `go1.27.5`. Throws GoBuildError if the release cannot build for WASI. */
-export function ensureSupportedRelease({ GOVERSION }: GoToolchain): number {
+/** Throws GoBuildError if the release is too old for the overlay. */
+export function ensureSupportedRelease({ GOVERSION }: GoToolchain): void {
   const minor = Number(/go1\.(\d+)/.exec(GOVERSION)?.[1]);
-  if (minor >= OLDEST_GO_MINOR) return minor;
+  if (minor >= OLDEST_GO_MINOR) return;
   throw new GoBuildError(
     `the simulator needs Go 1.${OLDEST_GO_MINOR} or later, but this is ${GOVERSION || 'an older release'}. Install a newer Go.`,
   );
@@ -78,8 +79,9 @@ export function installOverlay(toolchain: GoToolchain): { overlay: string; root:
 }
 
 function readOverlayFiles(toolchain: GoToolchain): Record<string, string> {
+  ensureSupportedRelease(toolchain);
   try {
-    return deriveOverlay(ensureSupportedRelease(toolchain), (name) => {
+    return deriveOverlay((name) => {
       const path = join(toolchain.GOROOT, 'src', name);
       return existsSync(path) ? readFileSync(path, 'utf8') : undefined;
     });

@@ -5,10 +5,7 @@ import { BANK_SYSTEMS } from '../../../src/banks/registry.js';
 import { discardPooledProcesses } from '../../../src/features/simulators/lockstep/pool.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
-import { testWithLanguages } from '../../support/examples/languages.js';
-import { LINKED_PYTHON } from '../../support/examples/python-programs.js';
-
-/** `.ci/job check:python-3.9` runs this file on the oldest supported Python. */
+import { PYTHON, testWithLanguages } from '../../support/examples/languages.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'python-starters-'));
 symlinkSync(join(PACKAGE_ROOT, 'node_modules'), join(folder, 'node_modules'));
@@ -19,7 +16,7 @@ for (const system of [...Object.keys(BANK_SYSTEMS), 'broadcast', 'lin-kv'])
   testWithLanguages('python without nats-py')(`the Python starter of ${system} passes its scenario`, async () => {
     const to = join(folder, system);
     await runCli(['init', to, '--system', system, '--language', 'python']);
-    const command = (name: string) => [`--${name}`, `${LINKED_PYTHON} ${join(to, `${name}.py`)}`];
+    const command = (name: string) => [`--${name}`, `${PYTHON} ${join(to, `${name}.py`)}`];
     const programs = [...command('node'), ...(system === 'shard-bank' ? command('client') : [])];
     expect(await runCli(['run', join(to, 'scenario.yaml'), '--sim', ...programs, '--out', to])).toMatchObject({
       code: 0,

@@ -8,9 +8,6 @@ import { runInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { withNodeCommand } from '../../../src/scenario/overrides.js';
 import { PYTHON } from './languages.js';
 
-/** The interpreter under test. CI sets the variable to try older versions. */
-export const LINKED_PYTHON = process.env.TOUCHSTONE_TEST_PYTHON ?? PYTHON;
-
 /** The module `kit`, with the parts of a node that most tests do not care about. */
 const KIT = `
 import asyncio, json, os, time, nats
@@ -77,7 +74,7 @@ export function usePythonPrograms() {
       `{scenario: one node, system: paxos-bank, seed: ${seed}, nodes: {count: 1}, checks: [protocol], faults: ${faults},
         config: {items: 2}, steps: [{wait: 3s}]}`,
     );
-    return runInSimulation(withNodeCommand(openScenario(scenario), command ?? [LINKED_PYTHON, program]));
+    return runInSimulation(withNodeCommand(openScenario(scenario), command ?? [PYTHON, program]));
   }
 
   /** Returns the lines that the program printed in all its incarnations, without their time stamps. */

@@ -9,7 +9,7 @@ import type { RunResult } from '../../../src/run/result.js';
 import { runScenario } from '../../../src/run/run.js';
 import { runInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import { LINKED_PYTHON } from './python-programs.js';
+import { PYTHON } from './languages.js';
 
 /** Holds `kit.py` and `kit.cjs`, whose `answer(line)` returns a node's reply, and the folder `styles`. */
 export const STDIO_TESTDATA = join(PACKAGE_ROOT, 'test/contracts/stdio/testdata');
@@ -75,7 +75,7 @@ export function useStdioPrograms(...pythonFolders: string[]) {
     const document = {
       scenario: 'stdio',
       system: 'mutex-ledger',
-      nodes: { count: 2, run: { command: [isPython ? LINKED_PYTHON : process.execPath, ...flags, file], transport } },
+      nodes: { count: 2, run: { command: [isPython ? PYTHON : process.execPath, ...flags, file], transport } },
       workload: { clients: 3, operations: STDIO_OPERATIONS, mix: { balance: 1 } },
       checks: ['protocol'],
       limits: { quiet: '10ms' },

@@ -1,7 +1,5 @@
 """Stands in for nats-py in a simulation. It follows version 2.17. See simulated-broker.ts for what it covers."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ._refusing import refusing_getattr

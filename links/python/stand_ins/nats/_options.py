@@ -1,7 +1,5 @@
 """The arguments of `connect` that the stand-in supports. Any other may be an error, which only nats-py can tell."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """Makes the stand-in refuse whatever it does not implement, so that its gaps, in any version, never fail a node."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NoReturn
 

@@ -1,7 +1,5 @@
 """The exceptions of nats-py, with the same hierarchy and messages. Most of them never occur in a simulation."""
 
-from __future__ import annotations
-
 import asyncio
 
 from ._refusing import refusing_getattr

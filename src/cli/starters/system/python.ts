@@ -1,4 +1,4 @@
-/** Writes a protocol as Python's typed dictionaries. No annotation is evaluated, so the code also runs on Python 3.9. */
+/** Writes a protocol as Python's typed dictionaries. */
 
 import { readExample } from '../starter.js';
 import { describeMissingHandler, nameProtocolTypes, type SkeletonLanguage } from './language.js';
@@ -23,12 +23,7 @@ const RESERVED_NAMES = [...KEYWORDS, ...TYPE_NAMES];
 
 const PRIMITIVES = { unknown: 'Any', string: 'str', integer: 'int', number: 'float', boolean: 'bool', null: 'None' };
 
-const IMPORTS = `from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any, Literal, TypedDict
-
-if TYPE_CHECKING:
-    from typing import NotRequired`;
+const IMPORTS = 'from typing import Any, Literal, NotRequired, TypedDict';
 
 const quote = (text: string) => quoteSourceString(text, "'");
 

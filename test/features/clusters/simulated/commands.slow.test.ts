@@ -8,7 +8,7 @@ import { analyzeCode } from '../../../../src/features/simulators/native/code/cod
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { startCliProcess } from '../../../support/cli/cli-process.js';
 import { runCli } from '../../../support/cli/run-cli.js';
-import { LINKED_PYTHON } from '../../../support/examples/python-programs.js';
+import { PYTHON } from '../../../support/examples/languages.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
 
@@ -45,7 +45,7 @@ async function touchstone(node: string, ...args: string[]) {
 }
 
 const ending = (code: number, text: RegExp | string) => ({ code, text: expect.stringMatching(text) });
-const threadedAt = (request: number) => `${LINKED_PYTHON} ${join(TESTDATA, 'counter.py')} ${request}`;
+const threadedAt = (request: number) => `${PYTHON} ${join(TESTDATA, 'counter.py')} ${request}`;
 const SEARCH = ['explore', 'g-counter', '--generate', '--nodes', '1', '--first-seed', '1', '--jobs', '1'];
 
 for (const flag of ['-fplt', '-Wl,-z,ibtplt'])

@@ -43,17 +43,15 @@ test('keeps what file objects write', async () => {
   ]);
 });
 
-// The variable names an older Python.
-if (!process.env.TOUCHSTONE_TEST_PYTHON)
-  test('keeps what Path.copy, Path.move and compression.zstd write', async () => {
-    const files = survivors(`
+test('keeps what Path.copy, Path.move and compression.zstd write', async () => {
+  const files = survivors(`
     from compression import zstd
     with zstd.open('z', 'wb') as file: file.write(b'text')
     pathlib.Path('a').write_bytes(zstd.decompress(pathlib.Path('z').read_bytes()))
     pathlib.Path('a').copy('b').move('z')
     os.sync()`);
-    expect(files).toEqual(["a b'text'", "z b'text'"]);
-  });
+  expect(files).toEqual(["a b'text'", "z b'text'"]);
+});
 
 test('keeps what system calls write', async () => {
   const files = survivors(`

@@ -18,13 +18,10 @@ const REFUSED: Record<string, string> = {
   "import subprocess; await asyncio.to_thread(subprocess.run, ['true'])": 'starts a process',
   "await asyncio.create_subprocess_exec('true')": 'starts a process',
   "import multiprocessing as m; m.get_context('fork').Process(target=print).start()": 'starts a process',
-  // These need a recent Python.
-  ...(!process.env.TOUCHSTONE_TEST_PYTHON && {
-    'from concurrent import interpreters; interpreters.create()': 'starts another interpreter',
-    "import shelve; shelve.open(DATA + '/shelf')": 'opens an SQLite database',
-    'import multiprocessing as m; m.Process(target=print).start()': 'uses multiprocessing',
-    ...(process.platform === 'linux' && { 'os.timerfd_create(time.CLOCK_MONOTONIC)': 'creates a kernel timer' }),
-  }),
+  'from concurrent import interpreters; interpreters.create()': 'starts another interpreter',
+  "import shelve; shelve.open(DATA + '/shelf')": 'opens an SQLite database',
+  'import multiprocessing as m; m.Process(target=print).start()': 'uses multiprocessing',
+  ...(process.platform === 'linux' && { 'os.timerfd_create(time.CLOCK_MONOTONIC)': 'creates a kernel timer' }),
   "import sqlite3; sqlite3.connect(DATA + '/db')": 'opens an SQLite database',
   "import mmap; f = open(DATA + '/map', 'w+b'); f.truncate(9); mmap.mmap(f.fileno(), 0)": 'maps a file into memory',
   "import io; io.FileIO(DATA + '/raw', 'w')": 'changes a file through a low-level interface',

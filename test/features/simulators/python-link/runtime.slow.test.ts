@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
-import { testWithLanguages } from '../../../support/examples/languages.js';
-import { LINKED_PYTHON, usePythonPrograms } from '../../../support/examples/python-programs.js';
+import { PYTHON, testWithLanguages } from '../../../support/examples/languages.js';
+import { usePythonPrograms } from '../../../support/examples/python-programs.js';
 
 const test = testWithLanguages('python without nats-py');
 const { folder, write, run, printed, eventsOf } = usePythonPrograms();
@@ -63,7 +63,6 @@ describe('event loop', () => {
           loop.run_until_complete(asyncio.sleep(0.5))
           loop.close()
       async def last():
-          if sys.version_info < (3, 11): return await asyncio.sleep(0.5)
           async with asyncio.timeout(1), asyncio.TaskGroup() as group:
               group.create_task(asyncio.sleep(0.5))
       asyncio.run(last())
@@ -110,31 +109,29 @@ describe('clocks and randomness', () => {
   });
 });
 
-// The variable names an older Python.
-if (!process.env.TOUCHSTONE_TEST_PYTHON)
-  describe('Python 3.15', () => {
-    test('derives the new kinds of UUID from the seed and the virtual clock', async () => {
-      const program = `
+describe('Python 3.15', () => {
+  test('derives the new kinds of UUID from the seed and the virtual clock', async () => {
+    const program = `
         import uuid
         print(uuid.uuid7().time, uuid.uuid6(), uuid.uuid7(), uuid.uuid8(), sep='\\n')
         serve()`;
-      const first = printed(program);
-      expect(first[0]).toBe('1704067200000');
-      expect(new Set([...first, ...printed(program, { seed: 2 })]).size).toBe(7);
-      expect(printed(program)).toEqual(first);
-    });
+    const first = printed(program);
+    expect(first[0]).toBe('1704067200000');
+    expect(new Set([...first, ...printed(program, { seed: 2 })]).size).toBe(7);
+    expect(printed(program)).toEqual(first);
+  });
 
-    for (const mode of ['normal', 'all'])
-      test(`gives a lazy import the virtual functions, in the mode ${mode}`, async () => {
-        const program = `
+  for (const mode of ['normal', 'all'])
+    test(`gives a lazy import the virtual functions, in the mode ${mode}`, async () => {
+      const program = `
         lazy from time import gmtime
         lazy from io import open as open_file
         with open_file(__file__) as file: print(gmtime().tm_year, sys.get_lazy_imports())
         serve()`;
-        const command = [LINKED_PYTHON, '-X', `lazy_imports=${mode}`, join(folder, 'node.py')];
-        expect(printed(program, { command })).toEqual([`2024 ${mode}`]);
-      });
-  });
+      const command = [PYTHON, '-X', `lazy_imports=${mode}`, join(folder, 'node.py')];
+      expect(printed(program, { command })).toEqual([`2024 ${mode}`]);
+    });
+});
 
 describe('the end of a program', () => {
   test("shows an exception with the user's frames only", async () => {
@@ -195,7 +192,7 @@ describe('commands', () => {
       'import sys, kit\nfrom .names import NAME\nprint(NAME, __name__, sys.argv[1:])\nkit.serve()',
     );
     const script = 'cd "$1" && PYTHONPATH="$PYTHONPATH:site" "$2" -u -m bank -v x';
-    expect(printed('', { command: ['sh', '-c', script, 'sh', folder, LINKED_PYTHON] })).toEqual([
+    expect(printed('', { command: ['sh', '-c', script, 'sh', folder, PYTHON] })).toEqual([
       'customized',
       "bank __main__ ['-v', 'x']",
     ]);
@@ -208,7 +205,7 @@ describe('commands', () => {
   });
 
   test('refuses a launcher that is written in Python', async () => {
-    const command = [LINKED_PYTHON, write('bin/poetry', 'print("never runs")'), 'run', 'python3', 'node.py'];
+    const command = [PYTHON, write('bin/poetry', 'print("never runs")'), 'run', 'python3', 'node.py'];
     expect(() => run('', { command })).toThrow('it is started through poetry');
   });
 });

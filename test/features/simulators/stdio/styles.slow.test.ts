@@ -18,13 +18,6 @@ const testPython = testWithLanguages('python without nats-py');
 
 const STYLES = readdirSync(join(STDIO_TESTDATA, 'styles'));
 
-const isOtherVersion = Boolean(process.env.TOUCHSTONE_TEST_PYTHON);
-
-/** Another version of Python tests only the link of that language. */
-function selectStyles(): string[] {
-  return isOtherVersion ? STYLES.filter((name) => name.endsWith('.py')) : STYLES;
-}
-
 /**
  * Each file in testdata/styles is a correct node. It must pass in real time, and also in the simulator, unless a comment
  * `Refused: TEXT` gives the words with which the simulator refuses it. A node asserts what it expects of its platform.
@@ -37,15 +30,14 @@ describe('parity', () => {
   const scenario = { workload: undefined, steps: [read, ...restart, read, read], limits: { quiet: '10ms' } };
   const passed = { ...PASSED, succeeded: 3 };
 
-  for (const name of selectStyles()) {
+  for (const name of STYLES) {
     const file = join(STDIO_TESTDATA, 'styles', name);
     const refusal = /^(?:#|\/\/) Refused: (.*)/m.exec(readFileSync(file, 'utf8'))?.[1];
     const testStyle = name.endsWith('.py') ? testPython : testWithLanguages('javascript');
 
-    if (!isOtherVersion)
-      testStyle(`${name} in real time`, async () => {
-        expect(summarizeStdioRun(await runInRealTime({ file }, { scenario }))).toEqual(passed);
-      });
+    testStyle(`${name} in real time`, async () => {
+      expect(summarizeStdioRun(await runInRealTime({ file }, { scenario }))).toEqual(passed);
+    });
 
     testStyle(`${name} in the simulator`, async () => {
       const run = () => summarizeStdioRun(simulate({ file }, { scenario }));

@@ -1,7 +1,5 @@
 """A client whose publications and deliveries are frames of the lockstep protocol."""
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 import logging
@@ -231,7 +229,7 @@ class Client(Refusing):
         self._status = Client.DRAINING_SUBS
         try:
             await asyncio.wait_for(drained, self._drain_timeout)
-        except asyncio.TimeoutError:
+        except TimeoutError:
             await self._error_cb(errors.DrainTimeoutError())
         except asyncio.CancelledError:
             pass

@@ -1,7 +1,5 @@
 """A received message."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from touchstone_link import steps

@@ -1,7 +1,5 @@
 """A subscription, which is read through a callback, `messages` or `next_msg`."""
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 from collections.abc import AsyncIterator, Awaitable, Callable
@@ -61,7 +59,7 @@ class Subscription(Refusing):
         self._next_msg_tasks.append(task)
         try:
             message = await task
-        except (asyncio.TimeoutError, asyncio.CancelledError) as error:
+        except (TimeoutError, asyncio.CancelledError) as error:
             if self._client.is_closed:
                 raise errors.ConnectionClosedError from None
             if isinstance(error, asyncio.TimeoutError):
