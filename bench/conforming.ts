@@ -41,7 +41,6 @@ function measure(checkout: string, bank: string, language: string): Promise<numb
     const [conform] = / conform .* --sim$/m.exec(touchstone(`init . --system ${bank} --language ${language}`))!;
     mkdirSync(join(cwd, 'node_modules'));
     symlinkSync(checkout, join(cwd, 'node_modules/touchstone'));
-    symlinkSync(join(PACKAGE_ROOT, 'node_modules/tsx'), join(cwd, 'node_modules/tsx'));
     // One scenario fills the caches of the compilers.
     touchstone(`${conform} --first 1`);
     const before = treeCpuSeconds();

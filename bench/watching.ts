@@ -20,7 +20,7 @@ export async function benchWatching(rounds = 10): Promise<void> {
   const cwd = createTutorialProject();
   const source = join(cwd, 'node.mts');
   const correct = readFileSync(source, 'utf8');
-  const args = [CLI, 'run', 'my-scenario.yaml', '--node', 'node --import tsx node.mts', '--sim', '--watch'];
+  const args = [CLI, 'run', 'my-scenario.yaml', '--node', 'node node.mts', '--sim', '--watch'];
   const child = spawn(process.execPath, args, { cwd, stdio: ['ignore', 'pipe', 'ignore'] });
   const closed = once(child, 'close');
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
@@ -67,7 +67,6 @@ function createTutorialProject(): string {
   execFileSync(process.execPath, [CLI, 'init', folder, '--system', 'mutex-ledger', '--language', 'typescript']);
   mkdirSync(join(folder, 'node_modules'));
   symlinkSync(PACKAGE_ROOT, join(folder, 'node_modules/touchstone'));
-  symlinkSync(join(PACKAGE_ROOT, 'node_modules/tsx'), join(folder, 'node_modules/tsx'));
   const [, scenario] = /```yaml\n(.*?)```/s.exec(readFileSync(join(PACKAGE_ROOT, 'docs/tutorial.md'), 'utf8'))!;
   writeFileSync(join(folder, 'my-scenario.yaml'), scenario);
   return folder;

@@ -1,7 +1,7 @@
 // The service of docs/services.md. It checks that a seat is free, and then books it without a lock.
 const { createServer } = require('node:http');
 const { json } = require('node:stream/consumers');
-const { connect } = require('nats');
+const { connect } = require('@nats-io/transport-node');
 const { Pool } = require('pg');
 
 const pool = new Pool({ connectionString: process.env.DATABASE_URL });

@@ -1,4 +1,4 @@
-import { connect } from 'nats';
+import { connect, headers } from '@nats-io/transport-node';
 
 const [TEMPORARILY_UNAVAILABLE, KEY_DOES_NOT_EXIST, PRECONDITION_FAILED] = [11, 20, 22];
 const [NO_MESSAGE_FOUND, WRONG_LAST_SEQUENCE] = [10037, 10071];
@@ -32,15 +32,22 @@ async function readFromReplica(nats, subject) {
   return { value: reply.json() };
 }
 
+/** With `sequence`, it writes only if that is still the key's. Returns whether it has written. */
+async function put(nats, subject, value, sequence) {
+  const expected = headers();
+  if (sequence !== undefined) expected.set('Nats-Expected-Last-Subject-Sequence', `${sequence}`);
+  const { error } = (await nats.request(subject, JSON.stringify(value), { timeout, headers: expected })).json();
+  if (error && error.err_code !== WRONG_LAST_SEQUENCE) throw new Error(error.description);
+  return !error;
+}
+
 export default {
   open: (member) => connectAs(member),
   close: (nats) => nats.close(),
 
   async invoke(nats, { type, key, value, from, to }, { config }) {
     const subject = `$KV.test.${key}`;
-    const put = (data, expect) =>
-      nats.jetstream({ timeout }).publish(subject, JSON.stringify(data), { retries: 1, expect });
-    if (type === 'write') return void (await put(value));
+    if (type === 'write') return void (await put(nats, subject, value));
     if (type === 'read') {
       const entry = await (config.direct ? readFromReplica : readFromLeader)(nats, subject);
       return entry ? { value: entry.value } : { error: KEY_DOES_NOT_EXIST };
@@ -48,13 +55,9 @@ export default {
     const entry = await readFromLeader(nats, subject).catch((failure) => ({ failure }));
     if (entry?.failure) return { error: 'failed', text: entry.failure.message };
     if (entry?.value !== from) return { error: entry ? PRECONDITION_FAILED : KEY_DOES_NOT_EXIST };
-    try {
-      await put(to, { lastSubjectSequence: entry.sequence });
-    } catch (error) {
-      if (error.api_error?.err_code !== WRONG_LAST_SEQUENCE) throw error;
-      // Another sequence number does not prove that the key has another value.
-      return { error: TEMPORARILY_UNAVAILABLE, text: 'the key has changed' };
-    }
+    if (await put(nats, subject, to, entry.sequence)) return;
+    // Another sequence number does not prove that the key has another value.
+    return { error: TEMPORARILY_UNAVAILABLE, text: 'the key has changed' };
   },
 
   prepare: ({ members }) =>

@@ -3,7 +3,7 @@
 // The 'entry' phase of a slot holds a transfer. If the entry only prepares the transfer, the 'decision' phase of the
 // same slot holds its commit or abort.
 import type { BodyOf, Message, NodeContext } from 'touchstone/node';
-import type { Log } from './log.mjs';
+import type { Log } from './log.mts';
 import type {
   AcceptedProposal,
   Ballot,
@@ -14,7 +14,7 @@ import type {
   Progress,
   Proposal,
   ReplicaProtocol,
-} from './protocol.mjs';
+} from './protocol.mts';
 
 export type PaxosBody = BodyOf<ReplicaProtocol, keyof PaxosMessages>;
 

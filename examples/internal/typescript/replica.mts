@@ -1,8 +1,8 @@
 // A replica of one cluster's accounts, shared by paxos-bank and shard-bank.
 import type { Handlers, Message, NodeContext } from 'touchstone/node';
-import { openLog } from './log.mjs';
-import { createPaxos, type LogRecord, type PaxosBody } from './paxos.mjs';
-import type { Decision, Entry, Leg, ReplicaProtocol, Transfer } from './protocol.mjs';
+import { openLog } from './log.mts';
+import { createPaxos, type LogRecord, type PaxosBody } from './paxos.mts';
+import type { Decision, Entry, Leg, ReplicaProtocol, Transfer } from './protocol.mts';
 
 interface Account {
   account: string;

@@ -8,7 +8,7 @@ import {
   type ReplyOf,
   serve,
 } from 'touchstone/node';
-import { createLedger } from './ledger.mjs';
+import { createLedger } from './ledger.mts';
 
 type PeerBody = BodyOf<MutexLedgerProtocol, 'REQUEST' | 'REPLY' | 'BLOCK' | 'RELEASE'>;
 type TransferReply = ReplyOf<MutexLedgerProtocol, 'transfer'>;

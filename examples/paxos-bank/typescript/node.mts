@@ -1,8 +1,8 @@
 // A node for paxos-bank, which specs/paxos-bank/README.md specifies.
 // The leader serves requests, and a follower forwards them. The sender's cluster coordinates two-phase commit.
 import { type BodyOf, type Handlers, type Message, type PaxosBankProtocol, type ReplyOf, serve } from 'touchstone/node';
-import type { Entry, Leg, Transfer, WithPaxos } from '../../internal/typescript/protocol.mjs';
-import { createReplica, haveLocked, transferOf } from '../../internal/typescript/replica.mjs';
+import type { Entry, Leg, Transfer, WithPaxos } from '../../internal/typescript/protocol.mts';
+import { createReplica, haveLocked, transferOf } from '../../internal/typescript/replica.mts';
 
 type Read = BodyOf<PaxosBankProtocol, 'balance'>;
 type RequestBody = Read | BodyOf<PaxosBankProtocol, 'transfer'>;

@@ -1,8 +1,8 @@
 // A node for shard-bank, which specs/shard-bank/README.md specifies.
 // The node that receives a request becomes its cluster's leader. Clients coordinate two-phase commit.
 import { type BodyOf, type Handlers, type Message, type ReplyOf, type ShardBankProtocol, serve } from 'touchstone/node';
-import type { Ballot, WithPaxos } from '../../internal/typescript/protocol.mjs';
-import { createReplica, haveLocked, transferOf } from '../../internal/typescript/replica.mjs';
+import type { Ballot, WithPaxos } from '../../internal/typescript/protocol.mts';
+import { createReplica, haveLocked, transferOf } from '../../internal/typescript/replica.mts';
 
 type Protocol = WithPaxos<ShardBankProtocol>;
 type Read = BodyOf<Protocol, 'balance'>;

@@ -8,7 +8,7 @@ import {
   type ReplyOf,
   serve,
 } from 'touchstone/node';
-import { type ChannelMessage, createChannels } from './channels.mjs';
+import { type ChannelMessage, createChannels } from './channels.mts';
 
 type PeerBody = BodyOf<Protocol, 'Transfer' | 'SnapshotToken' | 'Hello' | 'Hello_ok'>;
 

@@ -3,7 +3,7 @@
 name: job-queue
 description: n1 leases jobs to workers, and accepts one result for each job
 specification: ./SPEC.md
-node: {command: [node, --import, tsx, src/node.ts], transport: stdio}
+node: {command: [node, src/node.ts], transport: stdio}
 config: {leaseMs: 250, bug: none}
 operations:
   submit: {description: submits a job, means: add, rename: {element: job}}

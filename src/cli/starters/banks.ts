@@ -42,7 +42,7 @@ const LANGUAGES: Readonly<Record<ExampleLanguage, Language>> = {
     transport: 'nats',
     shared: { 'link.mjs': 'link.mjs' },
     clustered: ['paxos.mjs', 'replica.mjs'],
-    prepare: 'npm install nats@2.29.3',
+    prepare: 'npm install @nats-io/transport-node@3.5.0',
   },
   rust: { transport: 'nats', shared: {}, clustered: [], prepare: 'cargo build', buildFolder: 'target' },
   java: { transport: 'nats', shared: {}, clustered: [], prepare: 'mvn --quiet package', buildFolder: 'target' },

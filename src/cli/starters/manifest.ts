@@ -15,13 +15,22 @@ interface Manifest {
 }
 
 /** The packages that a node in TypeScript needs. */
-export const NODE_TOOLS = ['@types/node', 'tsx', 'typescript'];
+export const NODE_TOOLS = ['@types/node', 'typescript'];
 
 const formatJson = (value: object) => `${JSON.stringify(value, undefined, 2)}\n`;
 
 /** Without `include`, the compiler takes every file in the project. */
 export function formatTsconfig(include?: readonly string[]): string {
-  const compilerOptions = { target: 'es2025', module: 'nodenext', types: ['node'], noEmit: true, strict: true };
+  // Node.js only strips the types, so the compiler must reject what needs more than that.
+  const forNode = { allowImportingTsExtensions: true, erasableSyntaxOnly: true, verbatimModuleSyntax: true };
+  const compilerOptions = {
+    target: 'es2025',
+    module: 'nodenext',
+    types: ['node'],
+    noEmit: true,
+    strict: true,
+    ...forNode,
+  };
   return formatJson({ compilerOptions, include });
 }
 

@@ -27,7 +27,7 @@ export const STARTER_LANGUAGES: Readonly<Record<string, Language>> = {
   rust: { source: 'rust', setup: ['run: rustup default 1.100'], only: { system: 'mutex-ledger', link: 'src/link.rs' } },
   java: {
     source: 'java',
-    setup: ['uses: actions/setup-java@v5', "with: {distribution: temurin, java-version: '25'}"],
+    setup: ['uses: actions/setup-java@v6', "with: {distribution: temurin, java-version: '25'}"],
     only: { system: 'mutex-ledger', link: 'src/main/java/node/Link.java' },
   },
 };

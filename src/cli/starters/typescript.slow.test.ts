@@ -22,7 +22,7 @@ test.each(Object.keys(SYSTEMS))('the starter of %s compiles, and passes its scen
   expect(compilerOptions.strict).toBe(true);
   const compiler = join(PACKAGE_ROOT, 'node_modules', '.bin', 'tsc');
   expect(spawnSync(compiler, { cwd: to, encoding: 'utf8' })).toMatchObject({ status: 0, stdout: '' });
-  const node = `node --import tsx ${to}/node.mts`;
+  const node = `node ${to}/node.mts`;
   expect(await runCli(['run', join(to, 'scenario.yaml'), '--sim', '--node', node, '--out', to])).toMatchObject({
     code: 0,
   });
@@ -36,13 +36,13 @@ test.each([
   ['shard-bank', ['--only', 'durable-votes']],
 ])('the starter of %s conforms', async (system, scope) => {
   const { to } = await initBeside(WITH_TOUCHSTONE, `${system}-conforms`, system);
-  const flags = ['--node', `node --import tsx ${to}/node.mts`, '--sim', '--seeds', '1', '--jobs', '1', '--out', to];
+  const flags = ['--node', `node ${to}/node.mts`, '--sim', '--seeds', '1', '--jobs', '1', '--out', to];
   expect(await runCli(['conform', system, ...flags, ...scope])).toMatchObject({ code: 0 });
 });
 
 test('a project keeps the Touchstone that it has, and is told how to get a test script', async () => {
   const { to, out } = await initBeside(WITH_TOUCHSTONE, 'has-touchstone');
-  expect(out).toMatch(/npm install --save-dev --save-exact @types\/node@\S+ tsx@\S+ typescript@\S+\n/);
+  expect(out).toMatch(/npm install --save-dev --save-exact @types\/node@\S+ typescript@\S+\n/);
   expect(out).toContain("npm pkg set 'scripts.test=tsc && touchstone conform echo");
   expect(existsSync(join(to, 'vendor'))).toBe(false);
 });

@@ -2,8 +2,8 @@ import { type ExampleNode, formatNodeFlags } from './example-node.js';
 import { formatTsconfig, NODE_TOOLS, planManifest } from './manifest.js';
 import { examplesOf } from './node-examples.js';
 
-/** An .mts file is an ES module whatever package.json says, and is imported by the name of its .mjs file. */
-const COMMAND = 'node --import tsx node.mts';
+/** An .mts file is an ES module whatever package.json says. */
+const COMMAND = 'node node.mts';
 
 /** Returns a project with the system's node on `touchstone/node`. The JavaScript starter supplies its scenario and its flags. */
 export function toTypeScript(javaScript: ExampleNode, system: string, folder: string): ExampleNode {

@@ -10,7 +10,6 @@ const top = mkdtempSync(join(tmpdir(), 'touchstone-crossed-'));
 afterAll(() => rmSync(top, { recursive: true }));
 mkdirSync(join(top, 'node_modules'));
 symlinkSync(PACKAGE_ROOT, join(top, 'node_modules/touchstone'));
-symlinkSync(join(PACKAGE_ROOT, 'node_modules/tsx'), join(top, 'node_modules/tsx'));
 
 function testWithBug(file: string, old: string, replacement: string, args: string[]) {
   for (const folder of ['internal/typescript', 'paxos-bank/typescript'])
@@ -18,7 +17,7 @@ function testWithBug(file: string, old: string, replacement: string, args: strin
   const source = readFileSync(join(top, file), 'utf8');
   expect(source).toContain(old);
   writeFileSync(join(top, file), source.replace(old, replacement));
-  const node = ['--node', 'node --import tsx paxos-bank/typescript/node.mts', '--sim', '--no-shrink'];
+  const node = ['--node', 'node paxos-bank/typescript/node.mts', '--sim', '--no-shrink'];
   const main = join(PACKAGE_ROOT, 'dist/src/cli/main.js');
   const { status, stdout } = spawnSync(process.execPath, [main, ...args, ...node], { cwd: top, encoding: 'utf8' });
   return { status, stdout };

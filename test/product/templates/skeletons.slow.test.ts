@@ -47,7 +47,7 @@ const LANGUAGES = {
     needs: 'javascript',
     file: 'src/node.ts',
     build: [[TSC]],
-    flags: (folder: string) => ['--node', `node --import tsx ${folder}/src/node.ts`, '--transport', 'stdio'],
+    flags: (folder: string) => ['--node', `node ${folder}/src/node.ts`, '--transport', 'stdio'],
     handlers: SCRIPT_HANDLERS,
   },
   javascript: {

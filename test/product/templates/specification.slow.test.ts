@@ -24,7 +24,7 @@ test('the package has the suite, and brings neither the reference node nor its t
     'scenarios',
     'system.yaml',
   ]);
-  expect(readdirSync(join(second, 'node_modules'))).not.toContain('tsx');
+  expect(readdirSync(join(second, 'node_modules'))).not.toContain('typescript');
 });
 
 test('a correct node passes the suite in a fresh checkout of the second project, in real time', async () => {

@@ -1,4 +1,4 @@
-import type { KV } from 'nats';
+import type { KV } from '@nats-io/kv';
 import { CACHE_BALANCES, LOSE_FEE, READ_ONE_BY_ONE, SKIP_REVISION_CHECK } from './bugs';
 import { write } from './store';
 

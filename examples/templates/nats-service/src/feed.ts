@@ -1,7 +1,8 @@
 /** Each instance announces its transfers, and notifies its users of everyone's. A fault may lose an announcement. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { KV, NatsConnection } from 'nats';
+import type { KV } from '@nats-io/kv';
+import type { NatsConnection } from '@nats-io/transport-node';
 import type { Transfer } from './book';
 import { NOTIFY_CONCURRENTLY } from './bugs';
 import { withLock } from './lock';

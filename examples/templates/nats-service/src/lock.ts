@@ -4,7 +4,7 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { KV } from 'nats';
+import type { KV } from '@nats-io/kv';
 import { LOCK_WITHOUT_REVISION } from './bugs';
 import { retry, write } from './store';
 import { trace } from './trace';

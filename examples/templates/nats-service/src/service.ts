@@ -1,4 +1,4 @@
-import { connect, type ServiceMsg } from 'nats';
+import { connect, type Msg } from '@nats-io/transport-node';
 import { openBook, type Transfer } from './book';
 import { followAnnouncements, startAnnouncing } from './feed';
 import { openBucket } from './store';
@@ -7,12 +7,12 @@ import { openBucket } from './store';
 const { NATS_URL = 'localhost:4222', NATS_TOKEN, INSTANCE = 'default', OPENING_BALANCES = '{}' } = process.env;
 
 /** Answers the requests to an endpoint, one at a time. */
-async function serve<Body>(requests: AsyncIterable<ServiceMsg>, handle: (body: Body) => Promise<object>) {
+async function serve<Body>(requests: AsyncIterable<Msg>, handle: (body: Body) => Promise<object>) {
   for await (const request of requests) {
     try {
       request.respond(JSON.stringify({ ...(await handle(request.json<Body>())), instance: INSTANCE }));
     } catch (error) {
-      request.respondError(500, String(error));
+      request.respond(JSON.stringify({ error: String(error) }));
     }
   }
 }
@@ -28,19 +28,19 @@ async function main(): Promise<void> {
   const bucket = await openBucket(nats);
   const book = openBook(bucket, JSON.parse(OPENING_BALANCES));
   const announce = startAnnouncing(nats, bucket, INSTANCE);
-  const ledger = (await nats.services.add({ name: 'ledger', version: '1.0.0' })).addGroup('ledger');
+  const subscribe = (endpoint: string) => nats.subscribe(`ledger.${endpoint}`, { queue: 'ledger' });
   await Promise.all([
     followAnnouncements(nats),
-    serve(ledger.addEndpoint('transfer'), async (transfer: Transfer) => {
+    serve(subscribe('transfer'), async (transfer: Transfer) => {
       const result = await book.transfer(transfer);
       if (result === 'applied') announce(transfer);
       return { result };
     }),
-    serve(ledger.addEndpoint('balance'), async ({ account }: { account: string }) => ({
+    serve(subscribe('balance'), async ({ account }: { account: string }) => ({
       balance: await book.balance(account),
     })),
-    serve(ledger.addEndpoint('read'), async () => ({ balances: await book.read() })),
-    serve(ledger.addGroup('health').addEndpoint(INSTANCE), book.read),
+    serve(subscribe('read'), async () => ({ balances: await book.read() })),
+    serve(subscribe(`health.${INSTANCE}`), book.read),
   ]);
 }
 

@@ -1,5 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { KV, NatsConnection, NatsError } from 'nats';
+import { JetStreamApiError, jetstream } from '@nats-io/jetstream';
+import { type KV, Kvm } from '@nats-io/kv';
+import type { NatsConnection } from '@nats-io/transport-node';
 
 const WRONG_LAST_SEQUENCE = 10071;
 const RETRY_MS = 100;
@@ -18,7 +20,7 @@ export async function retry<Result>(action: () => Promise<Result>): Promise<Resu
 
 /** In a cluster, a direct get may be answered by a replica that lags. */
 export function openBucket(nats: NatsConnection): Promise<KV> {
-  return retry(() => nats.jetstream({ timeout: 1000 }).views.kv('ledger', { history: 8, allow_direct: false }));
+  return retry(() => new Kvm(jetstream(nats, { timeout: 1000 })).create('ledger', { history: 8, allow_direct: false }));
 }
 
 /** Returns the new revision, or undefined if the key is no longer at `revision`. Without one, it always writes. */
@@ -26,7 +28,7 @@ export async function write(bucket: KV, key: string, value: string, revision?: n
   try {
     return await bucket.put(key, value, { previousSeq: revision });
   } catch (error) {
-    if ((error as NatsError).api_error?.err_code === WRONG_LAST_SEQUENCE) return undefined;
+    if (error instanceof JetStreamApiError && error.code === WRONG_LAST_SEQUENCE) return undefined;
     throw error;
   }
 }

@@ -1,4 +1,4 @@
-import { connect, type NatsConnection, ServiceError } from 'nats';
+import { connect, type NatsConnection } from '@nats-io/transport-node';
 import type { Adapter, Cluster } from 'touchstone';
 
 const timeout = 1500;
@@ -10,8 +10,9 @@ function connectToBroker({ groups }: Cluster): Promise<NatsConnection> {
 /** Throws after an error or a timeout. Touchstone then allows that the request may or may not have taken effect. */
 async function request(nats: NatsConnection, endpoint: string, body: object = {}) {
   const reply = await nats.request(`ledger.${endpoint}`, JSON.stringify(body), { timeout });
-  if (ServiceError.isServiceError(reply)) throw ServiceError.toServiceError(reply);
-  return reply.json<{ instance: string }>();
+  const { error, ...result } = reply.json<{ instance: string; error?: string }>();
+  if (error !== undefined) throw new Error(error);
+  return result;
 }
 
 const adapter: Adapter<NatsConnection> = {

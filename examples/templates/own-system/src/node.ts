@@ -1,6 +1,6 @@
 // The reference node of SPEC.md. The setting `bug` turns on one of the mutants in system.yaml.
 import { type BodyOf, type Handlers, type Message, type ReplyOf, serve } from 'touchstone/node';
-import type { JobQueueProtocol as Protocol } from './protocol.js';
+import type { JobQueueProtocol as Protocol } from './protocol.ts';
 
 type Request = Message<BodyOf<Protocol, 'submit' | 'list'>>;
 

@@ -2,7 +2,7 @@
 
 import { formatTsconfig, NODE_TOOLS } from '../manifest.js';
 import { describeMissingHandler, type SkeletonLanguage } from './language.js';
-import type { ProtocolDescription, ProtocolEntry, ProtocolMessage } from './protocol.js';
+import type { ProtocolDescription, ProtocolEntry, ProtocolMessage } from './protocol.ts';
 import type { Shape } from './shape.js';
 import { quoteSourceString, toCommentSentence, toPascalCase } from './source-text.js';
 
@@ -98,7 +98,7 @@ export const TYPESCRIPT_SKELETON: SkeletonLanguage = {
   typesFile: 'src/protocol.ts',
   nodeFile: 'src/node.ts',
   comment: '//',
-  command: 'node --import tsx src/node.ts',
+  command: 'node src/node.ts',
   transport: 'stdio',
   prepare: ['npx tsc'],
   tools: NODE_TOOLS,
