@@ -1,8 +1,10 @@
 import { join } from 'node:path';
 
-import { conformWith, listFindings, TESTDATA, testWithServers } from './run-service.js';
+import { listFindings, TESTDATA, useServiceRuns } from './run-service.js';
 
 // "Order, then cancel at once", with each way of starting the order's job.
+
+const { conformWith, testWithServers } = useServiceRuns();
 
 const FOLDER = join(TESTDATA, 'orders');
 

@@ -1,9 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runCli } from '../../../support/cli/run-cli.js';
-import { conformWith, createScratchFolder, TESTDATA, testWithServers, writeSystemFile } from './run-service.js';
+import { TESTDATA, useServiceRuns } from './run-service.js';
 
 // Harm that shows only if the right client, or the right replica, is read at the end.
+
+const { conformWith, createScratchFolder, testWithServers, writeSystemFile } = useServiceRuns();
 
 for (const hasBug of [true, false]) {
   const system = {

@@ -1,7 +1,9 @@
 import { join } from 'node:path';
-import { conformWith, TESTDATA, testWithServers } from './run-service.js';
+import { TESTDATA, useServiceRuns } from './run-service.js';
 
 // An order can be cancelled only until a job ships it, so no script with the usual waits shows what `cancel` does.
+
+const { conformWith, testWithServers } = useServiceRuns();
 
 const FOLDER = join(TESTDATA, 'redis-services');
 

@@ -14,34 +14,39 @@ import { probeNativeLink } from '../../../support/native-link.js';
 
 export const TESTDATA = join(PACKAGE_ROOT, 'test/features/services/further-races/testdata');
 
-const parent = mkdtempSync(join(tmpdir(), 'further-races-'));
-afterAll(discardPooledProcesses);
-afterAll(() => rmSync(parent, { recursive: true, force: true }));
+/** Call once in each test file. The files of one process share this module, but not their scratch folders. */
+export function useServiceRuns() {
+  const parent = mkdtempSync(join(tmpdir(), 'further-races-'));
+  afterAll(discardPooledProcesses);
+  afterAll(() => rmSync(parent, { recursive: true, force: true }));
 
-export const createScratchFolder = () => mkdtempSync(join(parent, 'run-'));
+  const createScratchFolder = () => mkdtempSync(join(parent, 'run-'));
 
-export function writeSystemFile(system: object): string {
-  const file = join(createScratchFolder(), 'system.yaml');
-  writeFileSync(file, JSON.stringify(system));
-  return file;
-}
+  function writeSystemFile(system: object): string {
+    const file = join(createScratchFolder(), 'system.yaml');
+    writeFileSync(file, JSON.stringify(system));
+    return file;
+  }
 
-export function testWithServers(system: object, ...alsoMissing: (string | undefined)[]) {
-  const missingServer = findMissingServer(clusterOf(openSystemFile(writeSystemFile(system)))!);
-  return testUnlessMissing(probeNativeLink(), missingServer, ...alsoMissing);
-}
+  function testWithServers(system: object, ...alsoMissing: (string | undefined)[]) {
+    const missingServer = findMissingServer(clusterOf(openSystemFile(writeSystemFile(system)))!);
+    return testUnlessMissing(probeNativeLink(), missingServer, ...alsoMissing);
+  }
 
-export function conformWith(system: object, flags: readonly string[]) {
-  return runCli([
-    'conform',
-    writeSystemFile(system),
-    ...flags,
-    '--verbose',
-    '--jobs',
-    '1',
-    '--out',
-    createScratchFolder(),
-  ]);
+  function conformWith(system: object, flags: readonly string[]) {
+    return runCli([
+      'conform',
+      writeSystemFile(system),
+      ...flags,
+      '--verbose',
+      '--jobs',
+      '1',
+      '--out',
+      createScratchFolder(),
+    ]);
+  }
+
+  return { createScratchFolder, writeSystemFile, testWithServers, conformWith };
 }
 
 /** Returns the paragraph of a report that begins each finding. */

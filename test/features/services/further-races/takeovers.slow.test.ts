@@ -1,7 +1,9 @@
 import { probeLanguages } from '../../../support/examples/languages.js';
-import { conformWith, TESTDATA, testWithServers } from './run-service.js';
+import { TESTDATA, useServiceRuns } from './run-service.js';
 
 // A request takes over the lock of a dead holder only after it has waited for longer than its client does.
+
+const { conformWith, testWithServers } = useServiceRuns();
 
 for (const hasBug of [true, false]) {
   const system = {

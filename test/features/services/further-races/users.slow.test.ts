@@ -1,9 +1,11 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { runCli } from '../../../support/cli/run-cli.js';
-import { conformWith, createScratchFolder, listFindings, TESTDATA, testWithServers } from './run-service.js';
+import { listFindings, TESTDATA, useServiceRuns } from './run-service.js';
 
 // Two users want one seat. The server exits if a request has another user's ticket.
+
+const { conformWith, createScratchFolder, testWithServers } = useServiceRuns();
 
 function describeSeats(env: { GUARD?: string }) {
   const user = ['ann', 'bob'];
