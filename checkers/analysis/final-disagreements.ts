@@ -24,7 +24,9 @@ export interface FinalDisagreement {
   isLasting: boolean;
 }
 
-/** The final reads of a user's system that no other built-in check interprets, with the number of pairs that were compared. */
+const STORE_READS = ['read', 'get'];
+
+/** The final reads of a user's system that no other built-in check interprets, and those of a store that must agree, with the number of pairs that were compared. */
 export const finalDisagreementsOf = oncePerHistory((history) => {
   const { header } = history;
   const { invoke, end, ending, args, result, isHarness } = clientOperationsOf(history);
@@ -34,15 +36,22 @@ export const finalDisagreementsOf = oncePerHistory((history) => {
   const requestOf = (i: number) => canonicalJson({ ...args(i), at: null });
   // Finding the sets takes a pass over all operations, which equal results do not need.
   const haveSameResult = (a: number, b: number) =>
-    canonicalJson(result(a)) === canonicalJson(result(b)) ||
-    canonicalJson(comparableResultOf(history, a)) === canonicalJson(comparableResultOf(history, b));
+    canonicalJson(result(a)) === canonicalJson(result(b)) || canonicalJson(stateOf(a)) === canonicalJson(stateOf(b));
+  const meaningAt = (i: number) => meaningOf(header.spec, String(args(i).do));
+  const isUninterpreted = (i: number) => !isInterpreted(history, meaningAt(i));
+  function stateOf(read: number): unknown {
+    const state = comparableResultOf(history, read);
+    return isUninterpreted(read) ? state : (state.value ?? null);
+  }
+  // The check of a store lets each replica choose whether an update in doubt took effect. Only this one makes them agree.
+  const isListed = header.checks.some(({ name }) => name === 'replica-agreement');
   const last = finalReadsOf(history).operations.filter(
     (i) =>
       ending[i] === ENDED_OK &&
       invoke[i] > healed &&
-      !isInterpreted(history, meaningOf(header.spec, String(args(i).do))),
+      (isUninterpreted(i) || (isListed && !isOpenBank(header) && STORE_READS.includes(meaningAt(i)))),
   );
-  found.uninterpreted = last.length;
+  found.uninterpreted = last.filter(isUninterpreted).length;
   const serverOf = (i: number) => String(askedNodeOf(history, invoke[i]));
   const addressedRequestOf = (i: number) => canonicalJson([args(i), serverOf(i)]);
   let rounds: ReadonlyMap<string, number[]> | undefined;

@@ -1,4 +1,4 @@
-import { GIVEN_CLIENT, harnessOf } from '../../src/history/event.js';
+import { awaitsService, GIVEN_CLIENT, harnessOf, probeClientOf } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
 import { createTextFieldReader } from '../../src/history/json/text-field.js';
 import { inOwnWords } from '../../src/history/meaning.js';
@@ -57,6 +57,7 @@ function readOperations(history: History) {
   );
   const session = invoke.map((row) => process[row]);
   const hasGiven = Object(history.header.scenario).given !== undefined;
+  const probeClients = awaitsService(Object(history.header.scenario)) ? history.header.nodes.map(probeClientOf) : [];
   return {
     count,
     /** The client's process. Each incarnation of a client is one session. */
@@ -78,6 +79,8 @@ function readOperations(history: History) {
     isHarness: (operation: number) => isHarness[session[operation]] === 1,
     /** Whether it only prepares the scenario. Checks see its effect, but it exercises nothing. */
     isGiven: (operation: number) => hasGiven && history.processes[session[operation]].participant === GIVEN_CLIENT,
+    /** Whether it only finds out if the system serves requests yet. It exercises nothing either, and need not be answered. */
+    isProbe: (operation: number) => probeClients.includes(history.processes[session[operation]].participant),
     /** The field `do` of the arguments. */
     name: createNameReader(history, invoke),
     /** The arguments, and the result of an `ok` completion (`{}` otherwise). Each call returns a new object. */
@@ -118,6 +121,12 @@ export function listClientTurns(history: History): Map<string, ClientTurn[]> {
 export function findGivenFailure(history: History): string | undefined {
   const [row] = rowsOfKind(history, 'run', 'given');
   return (row !== undefined && history.why(row)) || undefined;
+}
+
+/** Returns the key of `limits` at which a scenario has given up waiting, if it has. */
+export function findExpiredLimit(history: History): string | undefined {
+  const [row] = rowsOfKind(history, 'run', 'stalled');
+  return row === undefined ? undefined : String(history.body(row).limit ?? 'settle');
 }
 
 /** Returns the limit of Touchstone that has ended the run, if one has. */

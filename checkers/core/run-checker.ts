@@ -164,7 +164,7 @@ function remedyFor(
   if (reason === 'bad-evidence') return undefined;
   if (spec.evidence?.[name] !== undefined) return `this could be checked if ${spec.evidence[name]}`;
   // No evidence is missing if the reason names the flag that resolves it.
-  if (code === 'unstated-assumption' || code === 'long-queue') return undefined;
+  if (code === 'unstated-assumption' || code === 'long-queue' || code === 'too-many-choices') return undefined;
   if (reason === 'unsupported' && misplaced && hasEndedBeforeWorkload(history))
     return REMEDY_BY_REASON['incomplete-history'];
   if (reason === 'unsupported' && misplaced && !traitsOf(spec).hasStrictEnvelopes) return undefined;

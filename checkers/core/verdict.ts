@@ -145,4 +145,11 @@ export const UNCHECKED_CODES = [
   'only-errors',
   'idle-rule',
   'long-queue',
+  'too-many-choices',
 ] as const;
+
+/** Whether a check gave up on a search, which a smaller history would let it finish. */
+export function isTooHard({ verdict, coverage }: Pick<Verdict, 'verdict' | 'coverage'>): boolean {
+  const hasGivenUp = ({ reason, code }: UncheckedRule) => reason === 'budget' || code === 'too-many-choices';
+  return verdict === 'unknown' && coverage.unjudged.some(hasGivenUp);
+}

@@ -109,7 +109,9 @@ export function exitCodeOfRuns({ suite, codes, results: { runs, summary } }: Tes
 }
 
 function hasStoppedEarly({ guard, results: { summary } }: TestedSuite): boolean {
-  const isCutShort = summary.notRun.some(({ reason }) => ['not-started', 'flood', 'workers'].includes(reason));
+  const isCutShort = summary.notRun.some(({ reason }) =>
+    ['not-started', 'not-serving', 'flood', 'workers'].includes(reason),
+  );
   return isCutShort || guard.stopReason() !== undefined;
 }
 

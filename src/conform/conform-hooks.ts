@@ -23,7 +23,7 @@ export interface ConformHooks {
   /** Receives the runs in the planned order. */
   onRun?(run: ConformanceRun, history: History | undefined): void;
   /** Receives the first run of a scenario that needs an optional feature which the programs lack. */
-  onUnsupported?(run: ConformanceRun, feature: string): void;
+  onSkipped?(run: ConformanceRun, why: string): void;
   /** Receives the run at which the generated search failed. */
   onSearchFailure?(report: Report, history: History | undefined): void;
   /** Called when all runs have ended. */

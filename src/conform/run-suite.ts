@@ -1,14 +1,15 @@
 /**
  * Runs the selected scenarios of a suite, and reports each verdict as soon as it is known.
  *
- * A scenario runs once for each seed, and is numbered from 1. A finished run passes three stages. The simulation guard may repeat
+ * A scenario runs once for each seed, and is numbered from 1. A finished run passes four stages. The simulation guard may repeat
  * it, to test that the simulation is deterministic. The seed merger holds it back while its verdict depends on other runs, as when
- * only another seed can show that a transfer ever succeeds. The collector then calls the hooks, and keeps it for the summary.
+ * only another seed can show that a transfer ever succeeds. An edge scenario that is still undecided is dropped if other runs
+ * make up for it. The collector then calls the hooks, and keeps it for the summary.
  */
 
 import { rmSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { findFlood } from '../../checkers/analysis/operations.js';
+import { findExpiredLimit, findFlood } from '../../checkers/analysis/operations.js';
 import type { Obligation } from '../../checkers/core/obligations/obligation.js';
 import type { AppContext } from '../app/context.js';
 import { EXIT } from '../app/exit-code.js';
@@ -25,6 +26,7 @@ import { isDrivenBySection } from '../scenario/section.js';
 import { compareWithBaseline } from './baseline/apply-baseline.js';
 import { failsConformance } from './conclusion.js';
 import type { ConformanceResults, ConformHooks } from './conform-hooks.js';
+import { createEdgeFilter, isEdgeOfUnknownDesign } from './edge-filter.js';
 import type { PlannedSuite } from './plan-suite.js';
 import { type ConformanceRun, hasOnlyWarning, measureCoverage } from './report/conformance-run.js';
 import { describeUnsupportedFeature, SKIP_REASONS } from './report/render-summary.js';
@@ -109,14 +111,19 @@ export async function runSuite(
   const collector = createRunCollector(suite, toRun, isUnordered, context, hooks);
   // The page of a single run shows the logs in its folder.
   const keepsPassedRuns = plan.host !== 'sim' || request.flags.out !== undefined || planned.length === 1;
-  const seedMerger = createSeedMerger(groupOf, (finished) =>
-    collector.add(keepsPassedRuns || groupOf(finished).id === 'derived' ? finished : discardIfPassed(finished)),
-  );
+  const isEdge = ({ index }: FinishedRun) => isEdgeOfUnknownDesign(planned[index].scenario);
+  const edgeFilter = createEdgeFilter(isEdge, {
+    keep: (finished) =>
+      collector.add(keepsPassedRuns || groupOf(finished).id === 'derived' ? finished : discardIfPassed(finished)),
+    drop: collector.drop,
+  });
+  const seedMerger = createSeedMerger(groupOf, edgeFilter.add);
   const estimate = createTimeEstimate(
     planned.map(({ number }) => costs[number - 1]),
     context,
   );
   let cannotStart = false;
+  let isNotServing = false;
   let hasFailedFast = false;
   let hasFlooded = false;
 
@@ -131,19 +138,21 @@ export async function runSuite(
       const wasNeverOnWorker = remote !== undefined && finished.worker === undefined;
       // All derived scenarios start in the same way, so if one cannot, the others would each waste up to a minute.
       cannotStart ||= groupOf(finished).id === 'derived' && !wasNeverOnWorker && hasNotStarted(finished.report);
+      isNotServing ||= isEdge(finished) && hasNeverServed(finished);
       hasFailedFast ||=
         request.failFast === true &&
         isNewFailure(toRun(withoutShoulds(finished)), baseline) &&
         missingFeatureOf(finished) === undefined;
       // Other scenarios would flood too, each for seconds.
       hasFlooded ||= hasEndedInFlood(finished);
-      return cannotStart || finished.stop !== undefined || hasFailedFast || hasFlooded;
+      return cannotStart || isNotServing || finished.stop !== undefined || hasFailedFast || hasFlooded;
     },
     onRun: (finished) => seedMerger.add(withoutShoulds(finished)),
   };
   const jobs = remote?.execute ?? request.jobs ?? suite.defaultJobs;
   const { isCutShort } = await schedule.execute({ planned, jobs, request, context: estimate.context, observer, guard });
   seedMerger.flush();
+  edgeFilter.flush();
   const obligations = await schedule.finish(!signal.aborted && !isCutShort && !cannotStart, guard);
 
   /** Returns the reason to give for any scenario that did not run. */
@@ -153,12 +162,13 @@ export async function runSuite(
     if (guardReason !== undefined) return guardReason;
     if (isCutShort) return 'workers';
     if (cannotStart) return 'not-started';
+    if (isNotServing) return 'not-serving';
     if (hasFlooded && !hasFailedFast) return 'flood';
     return hasFailedFast || deadline === Infinity ? 'fail-fast' : 'for';
   }
 
-  const { runs, warnings, codes, unsupported } = collector.finish();
-  const summarized = summarizeRuns(suite, [...runs, ...warnings], unsupported, findStopReason());
+  const { runs, warnings, codes, ...leftOut } = collector.finish();
+  const summarized = summarizeRuns(suite, [...runs, ...warnings], leftOut, findStopReason());
   const results = { runs, plannedRuns: planned.length, ...summarized };
   return { results, warnings, codes, guard, obligations, hasFlooded };
 }
@@ -200,18 +210,23 @@ function isNewFailure(run: ConformanceRun, baseline: PlannedSuite['baseline']): 
 function summarizeRuns(
   suite: PlannedSuite,
   runs: ConformanceRun[],
-  unsupported: Map<number, string>,
+  { unsupported, dropped }: Record<'unsupported' | 'dropped', Map<number, string>>,
   stoppedBy: SkipReason,
 ): Pick<ConformanceResults, 'summary' | 'skipped' | 'unselected' | 'interrupted'> {
   const { plan, selected } = suite;
   const interrupted = stoppedBy === 'interrupted';
-  const summary = summarizeConformance(plan, runs, stoppedBy, unsupported);
-  const skipped = [...unsupported].map(([number, feature]) => ({
-    name: selected[number - 1]!.scenario.name,
-    why: describeUnsupportedFeature(feature),
-  }));
+  const summary = summarizeConformance(plan, runs, stoppedBy, unsupported, new Set(dropped.keys()));
+  const titleOf = (number: number) => selected[number - 1]!.scenario.name;
+  const skipped = [
+    ...Array.from(unsupported, ([number, feature]) => ({
+      name: titleOf(number),
+      why: describeUnsupportedFeature(feature),
+    })),
+    ...Array.from(dropped, ([number, why]) => ({ name: titleOf(number), why })),
+  ];
   const listsUnreached = stoppedBy === 'for' || (interrupted && plan.derived !== undefined);
-  const wasReached = (number: number) => unsupported.has(number) || runs.some((run) => run.number === number);
+  const wasReached = (number: number) =>
+    unsupported.has(number) || dropped.has(number) || runs.some((run) => run.number === number);
   const unreached = listsUnreached ? selected.filter((_, i) => !wasReached(i + 1)) : [];
   const unselected = [
     ...suite.unselected.map(({ name, reason }) => ({ name, why: SKIP_REASONS[reason] })),
@@ -233,6 +248,8 @@ function createRunCollector(
   const codes: number[] = [];
   /** The optional feature that the programs lack, by the number of a scenario that needs it. */
   const unsupported = new Map<number, string>();
+  /** Why an edge scenario was undecided, by its number. */
+  const dropped = new Map<number, string>();
   const unreported = new Map<ConformanceRun, History | undefined>();
 
   function add(finished: FinishedRun): void {
@@ -240,7 +257,7 @@ function createRunCollector(
     const history = finished.coverage === undefined ? finished.loadHistory() : undefined;
     const feature = history && missingFeatureOf(finished, history);
     if (feature !== undefined) {
-      if (!unsupported.has(run.number)) hooks.onUnsupported?.(run, feature);
+      if (!unsupported.has(run.number)) hooks.onSkipped?.(run, `${feature}: not supported`);
       return void unsupported.set(run.number, feature);
     }
     if (finished.coverage !== undefined) run.coverage = finished.coverage;
@@ -263,18 +280,30 @@ function createRunCollector(
     hooks.onVerdict?.(run, finished.stop === undefined ? finished.errorText : undefined);
   }
 
+  function drop(finished: FinishedRun): void {
+    const run = toRun(finished);
+    if (!dropped.has(run.number)) hooks.onSkipped?.(run, 'undecided, unlike other scenarios');
+    dropped.set(run.number, run.report.because);
+  }
+
   function finish() {
     runs.sort((a, b) => a.number - b.number);
     for (const run of runs) if (unreported.has(run)) hooks.onRun?.(run, unreported.get(run));
-    return { runs, warnings, codes, unsupported };
+    return { runs, warnings, codes, unsupported, dropped };
   }
 
-  return { add, finish };
+  return { add, drop, finish };
 }
 
 function hasEndedInFlood({ report, loadHistory }: FinishedRun): boolean {
   const history = report.broken === undefined ? undefined : loadHistory();
   return history !== undefined && findFlood(history) !== undefined;
+}
+
+/** Each further edge scenario would wait for as long. */
+function hasNeverServed({ code, loadHistory }: FinishedRun): boolean {
+  const history = code === EXIT.asExpected ? undefined : loadHistory();
+  return history !== undefined && findExpiredLimit(history) === 'patience';
 }
 
 function hasNotStarted({ broken, exercise }: Report): boolean {

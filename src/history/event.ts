@@ -119,6 +119,23 @@ export const ADMIN_CLIENT = 'admin';
 /** The client that sends the requests of `given`. */
 export const GIVEN_CLIENT = 'given';
 
+/** Returns the client that finds out whether a node serves requests, in a scenario that waits for that. */
+export const probeClientOf = (node: string) => `probe-${node}`;
+
+/** The conditions of an `until` step that wait for service. */
+export const SERVICE_CONDITIONS = ['serving', 'serving reads'] as const;
+
+export type ServiceCondition = (typeof SERVICE_CONDITIONS)[number];
+
+export const isServiceCondition = (until: unknown): until is ServiceCondition =>
+  SERVICE_CONDITIONS.includes(until as ServiceCondition);
+
+/** Whether a scenario has probe clients. It may be resolved, or as it is written. */
+export function awaitsService({ workload, steps }: { workload?: unknown; steps?: unknown }): boolean {
+  const hasStep = Array.isArray(steps) && steps.some((step) => isServiceCondition(step?.until));
+  return hasStep || Object(workload).awaitService === true;
+}
+
 /** The argument that names the user whose session a request to a service has. */
 export const USER_ARGUMENT = '$user';
 

@@ -67,7 +67,7 @@ function findUnmetSteps(scenario: Scenario, history: History, stopped: boolean):
     const allowed = step.expect;
     if (allowed === undefined) continue;
     const turn = turns.get(step.client)?.[nth];
-    const i = turn?.attempts.at(-1);
+    const i = turn?.attempts.at(step.control === undefined ? -1 : 0);
     // A step that was skipped leaves an obligation open.
     if (turn !== undefined && (i === undefined || (stopped && turn.isCutShort))) continue;
     const operation = i === undefined ? undefined : { invoke: invoke[i], ...(end[i] >= 0 && { end: end[i] }) };
@@ -86,6 +86,8 @@ function findUnmetSteps(scenario: Scenario, history: History, stopped: boolean):
     }
     const observed = observeStep(step, operation.end, history);
     if (allowed.some((one) => meets(one, observed))) continue;
+    const controlEnd = step.control === undefined ? -1 : (end[turn!.attempts[1]] ?? -1);
+    if (controlEnd >= 0 && observeStep(step, controlEnd, history).fields.code === observed.fields.code) continue;
     const cause = formatGaveUp(history, operation.invoke, operation.end) ?? explainMismatch(allowed, observed);
     const retries =
       step.retry === undefined

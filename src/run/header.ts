@@ -1,6 +1,6 @@
 import { basename, isAbsolute } from 'node:path';
 import type { System } from '../banks/system/system.js';
-import { ADMIN_CLIENT, GIVEN_CLIENT } from '../history/event.js';
+import { ADMIN_CLIENT, awaitsService, GIVEN_CLIENT, probeClientOf } from '../history/event.js';
 import { GROUPED_HISTORY_FORMAT, type Header, HISTORY_FORMAT } from '../history/header.js';
 import { REVISION } from '../history/revision.js';
 import { traitsOf } from '../history/traits.js';
@@ -44,6 +44,7 @@ export function createRunHeader(
       ...scenarioClients(scenario),
       ...(hasAdminClient(scenario) ? [ADMIN_CLIENT] : []),
       ...(scenario.given ? [GIVEN_CLIENT] : []),
+      ...listProbeClients(scenario),
     ],
     ...(services.length > 0 && { harness, services: [...services] }),
     seed: scenario.seed,
@@ -76,8 +77,13 @@ export function hasAdminClient({ workload, steps = [], live }: Scenario): boolea
   return workload?.reshard !== undefined || steps.some((step) => 'move' in step || 'reshard' in step);
 }
 
+export function listProbeClients(scenario: Scenario): string[] {
+  return awaitsService(scenario) ? scenario.nodes.map(({ id }) => probeClientOf(id)) : [];
+}
+
 /** Whether a client of the run is none of the scenario's own. */
 export function isAuxiliaryClient(scenario: Scenario, client: string): boolean {
+  if (listProbeClients(scenario).includes(client)) return true;
   return client === GIVEN_CLIENT ? scenario.given !== undefined : client === ADMIN_CLIENT && hasAdminClient(scenario);
 }
 

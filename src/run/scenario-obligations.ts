@@ -3,6 +3,7 @@ import { runMilestonesOf } from '../../checkers/analysis/incarnations.js';
 import {
   clientOperationsOf,
   findExceededLimit,
+  findExpiredLimit,
   findFlood,
   findGivenFailure,
 } from '../../checkers/analysis/operations.js';
@@ -178,7 +179,7 @@ export function requireCompletion(
       ? { ...one, required: false, isQuiet: true }
       : one,
   );
-  return [...explained, RUN_COMPLETES.open(`${stopped} (limits.settle)`)];
+  return [...explained, RUN_COMPLETES.open(`${stopped} (limits.${findExpiredLimit(history)})`)];
 }
 
 const expectationAt = (where: string) => obligate('expectation', `the expectation at ${where} holds`, where);

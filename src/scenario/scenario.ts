@@ -1,5 +1,6 @@
 import type { MoveRequest, ReshardRequest } from '../banks/system/resharding.js';
 import type { SetupRequest, System } from '../banks/system/system.js';
+import type { ServiceCondition } from '../history/event.js';
 import type { CheckRequest, FaultModel } from '../history/header.js';
 import type { DurationDistribution } from '../hosts/node-api/duration.js';
 import type { Body } from '../hosts/node-api/message.js';
@@ -107,6 +108,10 @@ export interface ScenarioWorkload {
   /** How long a client pauses between operations. */
   think: DurationDistribution;
   periods?: WorkloadPeriod[];
+  /** Whether the workload and its faults begin only once the system serves requests. */
+  awaitService?: boolean;
+  /** Whether it ends by reading its latest writes at every node. */
+  readBack?: boolean;
   /** The kinds of operation with which clients go on after the faults. If it is set, so is `limits.patience`. */
   calm?: 'all' | 'reads';
   /**
@@ -140,7 +145,7 @@ export interface WorkloadPeriod {
 export type ScenarioStep =
   | OperationStep
   | { together: OperationStep[] }
-  | { until: 'settled' }
+  | { until: 'settled' | ServiceCondition }
   | UntilStep
   | ReshardingStep
   | { wait: number }
@@ -182,6 +187,8 @@ export interface OperationStep {
   raw?: Body;
   /** Fields that are added to the operation's requests. */
   extra?: Record<string, unknown>;
+  /** What is sent if the step misses `expect` with an error: the operation without `extra`, or this body. The same error excuses it. */
+  control?: true | Body;
   /** The references among the arguments, if there are any. */
   references?: string[];
   /** The delay from the start of a `together` group. If the client is still busy then, the operation waits for it. */

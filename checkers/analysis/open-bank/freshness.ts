@@ -3,7 +3,7 @@ import { HARNESS } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import { createFindings, type Explanation, type FindingsBuilder } from '../../core/findings.js';
-import { describeMissedLag } from '../sessions/lag.js';
+import { describeMissedLag, hasStayingClients } from '../sessions/lag.js';
 import { type AccountSum, accountSumsOf, addToSum, EMPTY_SUM, findUnreachableBalance } from './account-sums.js';
 import { type BankCall, limitsOf, openBankOf, refuteLimits, type TransferCall } from './calls.js';
 import { areStampsConfirmed } from './evidence.js';
@@ -103,7 +103,8 @@ export function checkBankFreshness(history: History, guarantee: FreshnessGuarant
     readCuts.set(call, match.cut);
     starts.set(scopeOf(call), match.cut);
   }
-  if (guarantee.scope === 'session' && !hasMoved) findings.miss(describeMissedLag(history, false));
+  if (guarantee.scope === 'session' && !hasMoved && !hasStayingClients(history))
+    findings.miss(describeMissedLag(history, false));
   return findings.done({ [guarantee.counter]: compared });
 }
 

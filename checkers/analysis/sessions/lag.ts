@@ -14,13 +14,25 @@ import { nodeAt } from '../incarnations.js';
 import { oncePerHistory } from '../once-per-history.js';
 import { clientOperationsOf } from '../operations.js';
 
-/** Returns undefined for one member, such as a service, because its replicas are hidden behind it. */
+/**
+ * Returns undefined for one member, such as a service, because its replicas are hidden behind it. It also does for one node in a
+ * generated scenario, whose size comes from the system file.
+ */
 export function describeMissedLag({ header }: History, hasMoved: boolean): MissedHazard | undefined {
-  if (traitsOf(header.spec).redirectsRequests && header.nodes.length < 2) return undefined;
+  const isSizeGiven = Object(header.scenario).generated === true && header.custom !== undefined;
+  if ((traitsOf(header.spec).redirectsRequests || isSizeGiven) && header.nodes.length < 2) return undefined;
   return {
     why: hasMoved ? 'no request reached a node before the writes that its session required' : NO_SESSION_MOVED,
     settings: { nodes: 2, workload: { ...(!hasMoved && { route: 'any' }), think: '0ms' }, network: { delay: '100ms' } },
   };
+}
+
+/**
+ * Whether Touchstone has generated the scenario, and has kept each client at one node because the system file has no `session`.
+ * Such a system need not keep its guarantees for a client that moves, so the run has tested all that it promises.
+ */
+export function hasStayingClients({ header: { scenario, spec, custom } }: History): boolean {
+  return Object(scenario).generated === true && custom !== undefined && spec.sessionField === undefined;
 }
 
 export const NO_SESSION_MOVED = 'no session switched nodes between the operations that were compared';

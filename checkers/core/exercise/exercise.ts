@@ -53,9 +53,9 @@ export type AnsweredCounts = Record<'operations' | 'finalReads', number>;
 /** `planned` is the number of operations that the clients had to perform, if the history does not record it. */
 export function measureExercise(recorded: History, planned?: number): RunExercise {
   const history = withCheckFields(recorded);
-  const { invoke, args, isHarness, isGiven } = clientOperationsOf(history);
+  const { invoke, args, isHarness, isGiven, isProbe } = clientOperationsOf(history);
   const effects = observableEffectsOf(history);
-  const byClients = invoke.map((_, i) => i).filter((i) => !isHarness(i) && !isGiven(i));
+  const byClients = invoke.map((_, i) => i).filter((i) => !isHarness(i) && !isGiven(i) && !isProbe(i));
   const updates = byClients.filter((i) => history.header.host !== 'import' && isUpdateIn(history.header.spec, args(i)));
   const counts = [0, 0, 0];
   for (const i of byClients) counts[effects[i]]++;
@@ -128,13 +128,13 @@ export function kindOfOperation(history: History, operation: number): string {
 const LOG_OPERATIONS_COUNTED = 2000;
 
 function countKinds(history: History): KindExercise[] {
-  const { count, ending, isHarness, isGiven } = clientOperationsOf(history);
+  const { count, ending, isHarness, isGiven, isProbe } = clientOperationsOf(history);
   const effects = observableEffectsOf(history);
   const limit = history.header.host === 'import' ? LOG_OPERATIONS_COUNTED : count;
   const kinds = new Map<string, KindExercise>();
   let ineffective = 0;
   for (let i = 0; i < count && (i < limit || ineffective > 0); i++) {
-    if (isHarness(i) || isGiven(i)) continue;
+    if (isHarness(i) || isGiven(i) || isProbe(i)) continue;
     const kind = kindOfOperation(history, i);
     if (!kinds.has(kind)) {
       kinds.set(kind, { kind, invoked: 0, tookEffect: 0, declined: 0, failed: 0 });

@@ -1,11 +1,13 @@
 import type { History } from '../../../src/history/history.js';
 import { traitsOf } from '../../../src/history/traits.js';
+import { isUpdateIn } from '../../../src/history/updates.js';
 import { SECTION_READERS } from '../../analysis/mapping.js';
+import { clientOperationsOf } from '../../analysis/operations.js';
 import { BASIC_CHECKS, CHECKER_ALIASES, OPERATION_CHECKS } from '../../registry.js';
 import { hasHeld } from '../exercise/hazards.js';
 import { violatedRules } from '../expected-verdict.js';
 import { REMEDY_BY_REASON, requestMissingEvents } from '../run-checker.js';
-import type { UncheckedCode, UnknownReason, Verdict } from '../verdict.js';
+import { isTooHard, type UncheckedCode, type UnknownReason, type Verdict } from '../verdict.js';
 import { requireAppliedGuards } from './guards.js';
 import { isBlocking, type Obligation, obligate } from './obligation.js';
 import {
@@ -64,7 +66,8 @@ function requireVerdict(facts: RunFacts, check: CheckResult): Obligation {
   const group = `the verdict of ${checker} is unknown (${reason})`;
   // An unread line of an assignment output stops every check, so the checker's name would only distract.
   const why = hasCode('unread-line') ? check.why! : [group, check.why ?? []].flat().join(': ');
-  const cause = reason === 'vacuous' ? 'starvation' : DEFECTS.includes(reason) ? 'defect' : undefined;
+  const otherCause = DEFECTS.includes(reason) ? 'defect' : isOversized(facts, check) ? 'timing' : undefined;
+  const cause = reason === 'vacuous' ? 'starvation' : otherCause;
   if (isWaived(history, check))
     return obligation.note(why, {
       group,
@@ -94,6 +97,11 @@ function requireVerdict(facts: RunFacts, check: CheckResult): Obligation {
     ...(author !== 'user' &&
       cause === 'starvation' && { required: false, isQuiet: true, isRequiredOnce: true, isRequiredInSuite: true }),
   });
+}
+
+/** Whether Touchstone itself has chosen a load that is too hard for a check. Other runs may then decide it. */
+export function isOversized({ history, author }: RunFacts, check: CheckResult): boolean {
+  return author !== 'user' && scenarioFieldsOf(history).generated === true && isTooHard(check);
 }
 
 /** A check that was asked for by name must decide. One that only the system lists may leave that to the rest of a suite. */
@@ -132,8 +140,15 @@ export function isWaived(history: History, { request, reason }: CheckResult): bo
   const isLeftOut = !request.named && (isUnlisted || isUnneeded);
   // Shrinking has removed what only the other checks need.
   const isBesideKept = workload === undefined && ![undefined, request.name].includes(keptRuleOf(history)[0]);
-  const isIdle = reason === 'vacuous' ? isLeftOut || isBesideKept : reason === 'unsupported' && isBesideKept;
+  // Without an update, a check cannot even tell which kind of object the reads are about.
+  const hasNothing = reason === 'vacuous' || (reason === 'unsupported' && isUnneeded && hasOnlyReads(history));
+  const isIdle = hasNothing ? isLeftOut || isBesideKept : reason === 'unsupported' && isBesideKept;
   return request.optional === true || (isIdle && !BASIC_CHECKS.includes(request.name));
+}
+
+function hasOnlyReads(history: History): boolean {
+  const { invoke, args } = clientOperationsOf(history);
+  return invoke.every((_, i) => !isUpdateIn(history.header.spec, args(i)));
 }
 
 /** `--black-box` stands in for local events. They would not help a check that does not apply, or reads only operations. */

@@ -19,7 +19,7 @@ import {
   UNTOLERATED_FAULT_REMEDY,
 } from '../run-checker.js';
 import type { UncheckedRule, Verdict } from '../verdict.js';
-import { hasDrawnSeveralWriters, isWaived, mayAssume } from './checks.js';
+import { hasDrawnSeveralWriters, isOversized, isWaived, mayAssume } from './checks.js';
 import { isBlocking, type Obligation, obligate } from './obligation.js';
 import {
   type CheckResult,
@@ -87,6 +87,7 @@ function requireProperty(
   // The obligation of the check has the violation.
   if (checks.some(({ verdict }) => verdict === 'fail')) return undefined;
 
+  const sizeCause = checks.some((check) => isOversized(facts, check)) ? 'timing' : undefined;
   function leaveOpen(missing: MissingEvidence): Obligation {
     const group = `could not check that ${says}`;
     const why = `${group}: ${missing.why}${formatRemedy(history, { evidence: property.evidence, ...missing })}`;
@@ -94,7 +95,7 @@ function requireProperty(
     const lacksEvents = !missing.isExternal && REMEDY_BY_REASON[missing.reason] === undefined;
     return lacksEvents && checks.every((check) => mayAssume(facts, check))
       ? obligation.excused(why, { isQuiet: true, assumes: says })
-      : obligation.open(why, { group, cause: missing.reason === 'vacuous' ? 'starvation' : undefined });
+      : obligation.open(why, { group, cause: missing.reason === 'vacuous' ? 'starvation' : sizeCause });
   }
 
   const undecided = checks.find(({ verdict }) => verdict === 'unknown');
@@ -136,7 +137,7 @@ function formatRemedy(history: History, { reason, code, evidence }: MissingEvide
   // The members did report such evidence, and the reason says what is wrong with it.
   const isUnclear = ['ambiguous', 'bad-evidence'].includes(reason) && memberEventsOf(history).length > 0;
   // The reason already says what to change.
-  if (code === 'unstated-assumption' || code === 'long-queue') return '';
+  if (code === 'unstated-assumption' || code === 'long-queue' || code === 'too-many-choices') return '';
   return isUnclear || isRemedyFutile(history, reason) ? '' : `. ${remedy[0].toUpperCase()}${remedy.slice(1)}`;
 }
 

@@ -60,7 +60,7 @@ function check(history: History, { everyNode }: Record<string, unknown>): Findin
   const mayIgnoreRequests = everyNode === false || traitsOf(spec).toleratesErrors;
   const findings = createFindings(history);
   const { unsettled, done } = runMilestonesOf(history);
-  const { count, session, invoke, end, ending, isHarness, isGiven } = clientOperationsOf(history);
+  const { count, session, invoke, end, ending, isHarness, isGiven, isProbe } = clientOperationsOf(history);
   const counts = { operations: 0, answered: 0, disturbed: 0, questions: 0 };
   const adapterErrors = findAdapterErrorReplies(history);
   const untolerated = findUntoleratedFault(history);
@@ -90,7 +90,7 @@ function check(history: History, { everyNode }: Record<string, unknown>): Findin
     else reportUnanswered(findings, i, replyRows.get(i));
   }
   for (let i = 0; i < count; i++) {
-    if (isGiven(i)) continue;
+    if (isGiven(i) || isProbe(i)) continue;
     if (isHarness(i)) counts.questions++;
     else counts.operations++;
     if (isHarness(i)) continue;

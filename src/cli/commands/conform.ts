@@ -60,7 +60,10 @@ export const addConformCommand: AddCommand = (program, console, finish) => {
     declareOption('config', "set a key of the system's configuration in every scenario (repeatable)"),
     'first',
     'only',
-    declareOption('for', 'start no further scenario after this time, such as 10m, and list the rest as not tested'),
+    declareOption(
+      'for',
+      'start no further scenario after this time, such as 10m; with --sim, the search gets what remains',
+    ),
     declareOption(
       'seeds',
       `run each scenario with this many seeds (default: 1, or with --sim ${DEFAULT_SIMULATED_SEEDS.bank} for a bank and otherwise ${DEFAULT_SIMULATED_SEEDS.other}, unless it is derived or tests details)`,
@@ -130,7 +133,7 @@ Examples for a node:
 The scenarios of a bank test the requirements of its specification: see "touchstone list requirements SYSTEM".
 
 With --sim, if no scenario has a new failure, a search of up to ${MAX_CONFORMANCE_SEARCH_SEEDS} generated scenarios follows, as in "touchstone explore SYSTEM".
-It is left out with --first, --only, --for or --workers.
+It is left out with --first, --only or --workers. With --for, it gets the remaining time.
 
 For a system file, conform runs the scenarios of that system in the folder "scenarios" beside it, except those that
 expect a failure. If the file extends a built-in system, it also runs that system's reference scenarios. To test a bank
@@ -205,7 +208,7 @@ async function printSuite(
     layout,
     print,
     distribute: distribute?.(request, context),
-    onUnsupported: lines.addUnsupported,
+    onSkipped: lines.addSkipped,
     onRun: (run, history) => reports.add(run.report, history),
     onVerdict(run, errorText) {
       lines.add(run);

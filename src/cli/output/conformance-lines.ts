@@ -6,8 +6,8 @@ import { addIfAbsent } from '../../support/collections.js';
 /** Prints the results of `conform` as they arrive. */
 export interface RunLinePrinter {
   add(run: ConformanceRun): void;
-  /** Prints the line of a scenario that needs an optional feature which the programs lack. */
-  addUnsupported(run: ConformanceRun, feature: string): void;
+  /** Prints the line of a scenario whose run does not count, as when the programs lack an optional feature. */
+  addSkipped(run: ConformanceRun, why: string): void;
   /** Prints the line of a scenario whose remaining seeds will not run. */
   flush(): void;
 }
@@ -19,7 +19,7 @@ export function createBriefLinePrinter(print: (text: string) => void): RunLinePr
   const printed = new Set<number>();
   return {
     flush() {},
-    addUnsupported() {},
+    addSkipped() {},
     add(run) {
       const label = labelOf(run);
       if (run.report.asExpected || label === 'stopped' || printed.size >= MAX_BRIEF_LINES) return;
@@ -37,9 +37,9 @@ export function createRunLinePrinter(isSimulated: boolean, print: (text: string)
   }
   return {
     flush,
-    addUnsupported({ number, report }, feature) {
+    addSkipped({ number, report }, why) {
       flush();
-      print(formatColumns(number, 'skipped', `${report.scenario} (${feature}: not supported)`));
+      print(formatColumns(number, 'skipped', `${report.scenario} (${why})`));
     },
     add(run) {
       if (pending[0]?.number !== run.number) flush();

@@ -102,6 +102,8 @@ export const SKIP_REASONS: Readonly<Record<SkipReason, string>> = {
   interrupted: 'not run because of the interrupt',
   'fail-fast': 'not run because of --fail-fast',
   'not-started': 'not run because the members do not start',
+  'not-serving': 'not run because the nodes serve no request',
+  undecidable: 'that could not decide some check, unlike other scenarios',
   flood: 'not run because the traffic exceeded a limit',
   hang: 'not run because a program hung',
   'not-simulable': 'not run because a program cannot be simulated',

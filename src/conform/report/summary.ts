@@ -3,6 +3,7 @@ import type { Verdict } from '../../../checkers/core/verdict.js';
 import type { SystemSpec } from '../../history/header.js';
 import type { Report } from '../../report/report.js';
 import { assessRequirements, type PlannedRequirement, type RequirementResult } from '../../report/requirements.js';
+import { isEdgeName } from '../../scenario/edges/derive-edges.js';
 import { groupByKey } from '../../support/collections.js';
 import { pluralize } from '../../support/pluralize.js';
 import { type ConformanceRun, hasOnlyWarning } from './conformance-run.js';
@@ -21,7 +22,9 @@ export type SkipReason =
   | 'unsupported-fault'
   | 'untolerated-fault'
   | 'unsupported-feature'
+  | 'undecidable'
   | 'not-started'
+  | 'not-serving'
   | 'flood'
   | 'hang'
   | 'not-simulable'
@@ -106,16 +109,18 @@ export function seedsOfScenario(
 
 /**
  * `stoppedBy` is the reason why a planned run did not start. `unsupported` maps the number of a scenario to the optional
- * feature that it needs and the programs lack.
+ * feature that it needs and the programs lack. `dropped` has the numbers of those that were dropped as undecidable.
  */
 export function summarizeConformance(
   plan: ConformancePlan,
   runs: readonly ConformanceRun[],
   stoppedBy: SkipReason,
   unsupported: ReadonlyMap<number, string> = new Map(),
+  dropped: ReadonlySet<number> = new Set(),
 ): ConformanceSummary {
   const { system, spec, userNodes, host, seeds, oneSeed, edgeOmissions, scenarios, requirements = [], derived } = plan;
-  const reasonFor = (number: number): SkipReason => (unsupported.has(number) ? 'unsupported-feature' : stoppedBy);
+  const reasonFor = (number: number): SkipReason =>
+    unsupported.has(number) ? 'unsupported-feature' : dropped.has(number) ? 'undecidable' : stoppedBy;
   // A check that no run included would repeat the entry of the guarantee that it checks.
   const isListedAsGuarantee = (check: string) =>
     (spec.promises ?? []).some(
@@ -167,7 +172,7 @@ export function summarizeConformance(
       .map(({ scenario, own }) => ({ scenario, runs: own.filter((run) => !run.coverage).length }))
       .filter((entry) => entry.runs > 0),
     ineffectiveFaults: results.flatMap(({ scenario, own }) =>
-      derived?.scenarios.includes(scenario) ? [] : countIneffectiveFaults(scenario, own),
+      derived?.scenarios.includes(scenario) || isEdgeName(scenario) ? [] : countIneffectiveFaults(scenario, own),
     ),
     untestedGuarantees: (spec.promises ?? []).flatMap(({ says }) => {
       const assessments = completed.flatMap(({ coverage }) => coverage!.properties.filter((one) => one.says === says));

@@ -30,8 +30,6 @@ interface OperationBase {
   readOnly?: boolean;
   /** The arguments besides `tx` that hold the transaction ID, unless a step gives them. */
   txArguments?: readonly string[];
-  /** Set if it has a `tx` only because its meaning supplies one. Its nodes may know nothing of that. */
-  hasImpliedTx?: boolean;
   /** The type of the request, if that is fixed and differs from the operation's name. */
   requestType?: string;
   /** How its fields map to the checks'. Its arguments have the checks' names, and the history has the user's. */

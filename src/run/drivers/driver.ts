@@ -1,3 +1,4 @@
+import type { ReplyClass } from '../../../checkers/analysis/classify-reply.js';
 import type { Resharder } from '../../banks/system/resharding.js';
 import type { Timer } from '../../hosts/node-api/program.js';
 import type { OperationStep } from '../../scenario/scenario.js';
@@ -74,6 +75,11 @@ export interface DriverContext extends WorkloadContext {
   isRealTime?: boolean;
   /** The clients, by name. Each performs one operation at a time. */
   clients: ReadonlyMap<string, Pick<ClientSession, 'perform'>>;
+  /** The clients that find out whether the nodes serve requests. Empty unless the scenario waits for that. */
+  probeClients: DriverContext['clients'];
+  classify(operation: string, completion: OperationCompletion): ReplyClass;
+  /** Starts the schedule of faults of a workload that has waited for service. */
+  startFaults(): void;
   /** Present if the run has the client `admin`, which `clients` does not include. */
   resharder?: Resharder | undefined;
   /** Calls `then` once the system has settled, or with false when the scenario's `limits.settle` expires. */
@@ -82,8 +88,8 @@ export interface DriverContext extends WorkloadContext {
   awaitCondition(condition: WaitCondition, then: (node: string | undefined) => void): void;
   /** Sends `init` again, unless the node uses stdio. */
   probe(node: string): void;
-  /** Records that the driver gives up before its last operation. The run then cannot pass. */
-  recordStuck(why: string): void;
+  /** Records that the driver gives up before its last operation. The run then cannot pass. By default, `limits.settle` has expired. */
+  recordStuck(why: string, limit?: 'patience'): void;
   /** Whether a step has got what it expects. */
   meetsExpectation(step: OperationStep, completion: OperationCompletion): boolean;
   /** Records that the client's next operation is another attempt at its last step. */

@@ -1,7 +1,8 @@
 import type { Resharder } from '../../banks/system/resharding.js';
 import type { System } from '../../banks/system/system.js';
-import { ADMIN_CLIENT } from '../../history/event.js';
-import { sourceOfReference } from '../../history/references.js';
+import { ADMIN_CLIENT, type ServiceCondition } from '../../history/event.js';
+import { RAW_BODY_FIELD, RAW_OPERATION } from '../../history/raw-requests.js';
+import { listReferences, sourceOfReference } from '../../history/references.js';
 import type { OperationStep, ReshardingStep, ScenarioStep, UntilStep } from '../../scenario/scenario.js';
 import { interceptOperation } from '../clients/intercept-operation.js';
 import { type ClientOperation, nodesServing } from '../clients/operation.js';
@@ -23,6 +24,8 @@ export interface StepExecutorPorts extends Pick<DriverContext, 'now' | 'meetsExp
   /** Calls `then` after `ns` nanoseconds. */
   wait(ns: number, then: () => void): void;
   untilSettled(then: () => void): void;
+  /** Without it, a step that waits for service only waits until the system has settled. */
+  untilServing?(onlyReads: boolean, then: () => void): void;
   probe: DriverContext['probe'];
   /** See DriverContext.awaitCondition. */
   until(condition: WaitCondition, then: (node: string | undefined) => void): void;
@@ -109,7 +112,7 @@ export function createStepExecutor(
   function run(step: ScenarioStep, then: (outcome?: UntilOutcome) => void): void {
     for (const one of listStepOperations(step)) waiters.set(one, []);
     if ('wait' in step) ports.wait(step.wait, then);
-    else if ('until' in step) step.until === 'settled' ? ports.untilSettled(() => then()) : runUntil(step, then);
+    else if ('until' in step) isConditionStep(step) ? runUntil(step, then) : runUntilState(step.until, () => then());
     else if ('together' in step) runTogether(step.together, then);
     else if ('probe' in step) {
       ports.probe(step.probe);
@@ -128,6 +131,11 @@ export function createStepExecutor(
     if ('client' in step) perform(step, then);
     else if ('move' in step) enqueue(ADMIN_CLIENT, then, (finish) => ports.resharder!.move(step.move, finish));
     else enqueue(ADMIN_CLIENT, then, (finish) => ports.resharder!.reshard(step.reshard, finish));
+  }
+
+  function runUntilState(state: 'settled' | ServiceCondition, then: () => void): void {
+    if (state === 'settled' || ports.untilServing === undefined) ports.untilSettled(then);
+    else ports.untilServing(state === 'serving reads', then);
   }
 
   function runUntil({ until, as, others = [] }: UntilStep, then: (outcome: UntilOutcome) => void): void {
@@ -162,7 +170,9 @@ export function createStepExecutor(
       const written = { at: node, name, operation, arguments: args };
       const request = ports.results?.fill(written, references) ?? written;
       if (!('why' in request))
-        return performWithRetry(step, request, ports, (completion) => end(step, finish, completion));
+        return performWithRetry(step, request, ports, (completion) =>
+          performControl(step, request, completion, ports, () => end(step, finish, completion)),
+        );
       const source = findOpenSource(step, sourceOfReference(request.from));
       if (source !== undefined) return void waiters.get(source)!.push(() => send(finish));
       ports.results!.recordMissing(request, client);
@@ -206,6 +216,8 @@ export function createStepExecutor(
   };
 }
 
+const isConditionStep = (step: { until: unknown }): step is UntilStep => typeof step.until === 'object';
+
 const MIN_RETRY_PAUSE = 10e6;
 
 /**
@@ -232,6 +244,28 @@ function performWithRetry(
       ports.wait(Math.min(pause, retry - elapsed), () => attempt(elapsed + pause >= retry));
     });
   attempt(false);
+}
+
+/** If a step has missed its expectation with an error, sends its request again without what is unusual about it. */
+function performControl(
+  step: OperationStep,
+  request: OperationRequest,
+  completion: OperationCompletion | undefined,
+  ports: StepExecutorPorts,
+  done: () => void,
+): void {
+  const { control, client } = step;
+  if (control === undefined || completion?.errorCode === undefined || ports.meetsExpectation(step, completion))
+    return done();
+  const plain =
+    control === true
+      ? { operation: ports.operations[step.operation] }
+      : { name: RAW_OPERATION, operation: createRawOperation(control), arguments: { [RAW_BODY_FIELD]: control } };
+  const written = { ...request, ...plain };
+  const filled = control === true ? written : (ports.results?.fill(written, listReferences(control)) ?? written);
+  if ('why' in filled) return done();
+  ports.recordRetry(client);
+  ports.sessions.get(client)!.perform(filled, done);
 }
 
 function describeCondition(condition: WaitCondition): string {

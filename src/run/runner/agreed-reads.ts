@@ -5,6 +5,7 @@ import { ERROR_CODES } from '../../history/error-codes.js';
 import { canonicalJson } from '../../history/json/exact-json.js';
 import { hasBothNames, invocationRenameOf } from '../../history/meaning-results.js';
 import { toOwnFields } from '../../history/rename.js';
+import { withSortedElements } from '../../history/sets.js';
 import { traitsOf } from '../../history/traits.js';
 import { groupByKey } from '../../support/collections.js';
 import { ownCheckersOf } from '../open-system.js';
@@ -66,6 +67,8 @@ export function createRoundReader(
       (round) => !round.some((read) => read.kind === 'ok' && isKeyBehind(read.result, byKey.get(keyOf(read)) ?? [])),
     );
   }
+  if (finalRead.requestsFor !== undefined && run.system.spec.checks.includes('replica-agreement'))
+    tests.push(agreesOnEachKey);
   if (tests.length === 0) return createReader();
   return readUntilAccepted(createReader, {
     listReads: () => finalReads,
@@ -74,6 +77,15 @@ export function createRoundReader(
     timeout: MAX_PATIENT_WAITS * maxStandstill,
     pause: limits.quiet,
   });
+}
+
+/** Whether the reads of each key have returned the same value. The order of a list is left to the checks. */
+function agreesOnEachKey(round: readonly RecordedOperation[]): boolean {
+  const answered = round.filter(({ kind }) => kind === 'ok');
+  const formatValue = ({ result }: RecordedOperation) => canonicalJson(withSortedElements(result).value ?? null);
+  return groupByKey(answered, (read) => canonicalJson(read.arguments.key))
+    .values()
+    .every((reads) => new Set(reads.map(formatValue)).size === 1);
 }
 
 /** Returns an operation as the user's rules will find it in the history. */

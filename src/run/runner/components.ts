@@ -53,7 +53,7 @@ export function createRunComponents(run: RunContext, supervise: Supervise, event
     network: scenario.network,
     faults: scenario.faults,
     surface: participants.faults,
-    awaitsStart: scenario.given !== undefined,
+    awaitsStart: scenario.given !== undefined || scenario.workload?.awaitService === true,
     mayAddFaults: scenario.live !== undefined || isDrivenBySection(scenario),
     background: run.system.spec.background,
     ...(!traits.allowsUndeclaredNames && { knownTypes: new Set(messageContractOf(run.system.spec).messages.keys()) }),

@@ -3,9 +3,10 @@ import { ADMIN_CLIENT, GIVEN_CLIENT } from '../../history/event.js';
 import { traitsOf } from '../../history/traits.js';
 import { findMigrationOperation } from '../clients/migration.js';
 import { createProbeInterpreter } from '../drivers/calm-replies.js';
+import { classifyCompletion } from '../drivers/completion-class.js';
 import type { DriverContext, RunPorts } from '../drivers/driver.js';
 import { describeGivenFailure, runGiven } from '../drivers/given.js';
-import { hasAdminClient, isAuxiliaryClient, stdioNodesOf } from '../header.js';
+import { hasAdminClient, isAuxiliaryClient, listProbeClients, stdioNodesOf } from '../header.js';
 import { patienceOf } from '../patience.js';
 import { meetsExpectation } from '../step-results.js';
 import { createUnsupportedFeatureEvent } from '../unsupported-features.js';
@@ -63,7 +64,8 @@ function createRunPorts(active: ActiveRun): RunPorts {
 }
 
 function startDriver(active: ActiveRun, { run, context, startFaults }: RunPorts): void {
-  if (run.scenario.workload?.episodes === undefined) startFaults();
+  const { episodes, awaitService } = run.scenario.workload ?? {};
+  if (episodes === undefined && !awaitService) startFaults();
   active.driver.start(context, () => {
     active.isDriverDone = true;
     awaitPlannedFaults(active, () => run.advanceTo('settling'));
@@ -234,6 +236,9 @@ function createDriverContext(active: ActiveRun): DriverContext {
     schedule: run.host.schedule,
     isRealTime: run.host.kind !== 'sim',
     clients: new Map([...components.clients.sessions].filter(([client]) => !isAuxiliaryClient(run.scenario, client))),
+    probeClients: new Map(listProbeClients(run.scenario).map((id) => [id, components.clients.sessions.get(id)!])),
+    classify: (operation, completion) => classifyCompletion(run.header.spec, operation, completion),
+    startFaults: () => components.relay.startFaults(),
     results: components.clients.results,
     firstOrdinal: run.scenario.given?.length,
     resharder: hasAdmin ? createRunResharder(active) : undefined,
@@ -254,7 +259,8 @@ function createDriverContext(active: ActiveRun): DriverContext {
     probe(node) {
       if (!stdioNodesOf(run.scenario).has(node)) components.supervisor.ping(node);
     },
-    recordStuck: (why) => void run.record({ v: 'run', k: 'stalled', why }),
+    recordStuck: (why, limit) =>
+      void run.record({ v: 'run', k: 'stalled', why, ...(limit && { body: JSON.stringify({ limit }) }) }),
     meetsExpectation: (step, completion) => meetsExpectation(step, completion, run.header.spec),
     recordRetry: (client) => void run.record({ v: 'run', k: 'retry', body: JSON.stringify({ client }) }),
     patience: patienceOf(run.scenario),

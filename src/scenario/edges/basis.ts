@@ -60,12 +60,13 @@ export interface EdgeBasis extends EdgeOptions {
   isExact: boolean;
   /** The nodes at which a script tries each thing. Which node of an unknown design serves requests is unknown too. */
   contacts: readonly string[];
-  /** How long clients wait before their first request, so that the nodes can elect a leader. */
+  /** Whether the system's timers are unknown, so that only requests can show when it serves. */
+  awaitsService: boolean;
+  /** Otherwise, how long the nodes take to elect a leader. */
   warmUpMs: number;
+  /** Whether a client keeps its guarantees at another node. */
+  mayMove: boolean;
 }
-
-/** Real time is costly, and a simulated wait is not. */
-const WARM_UP_MS = { real: 2000, simulated: 8000 };
 
 export function createEdgeBasis(system: System, setup: EdgeSetup, options: EdgeOptions): EdgeBasis {
   const { spec, operations } = system;
@@ -77,7 +78,6 @@ export function createEdgeBasis(system: System, setup: EdgeSetup, options: EdgeO
   const mix = setup.mix ?? system.defaultMix ?? Object.fromEntries(required.map((name) => [name, 1]));
   const { updates, reads } = splitMix(mix, operations);
   const findsItsServer = isExact || updates.every((name) => 'program' in operations[name]);
-  const usualWarmUp = isExact ? 0 : WARM_UP_MS[options.isSimulated ? 'simulated' : 'real'];
   return {
     ...options,
     system,
@@ -90,13 +90,34 @@ export function createEdgeBasis(system: System, setup: EdgeSetup, options: EdgeO
     balances: system.accounts(settings, nodes),
     placement: createRunPlacement(holdersOf({ nodes, spec, ...(groups && { groups }) }), nodes).latest,
     contacts: findsItsServer && updates.length > 0 ? nodes.slice(0, 1) : nodes,
-    warmUpMs: system.maxIdleMs === undefined ? usualWarmUp : 2 * system.maxIdleMs(settings),
+    awaitsService: !isExact && system.maxIdleMs === undefined,
+    warmUpMs: 2 * (system.maxIdleMs?.(settings) ?? 0),
+    mayMove: setup.anyNode ?? system.movesClients ?? false,
   };
 }
 
+/** Enough for several timers of a minute in a row. A simulated wait is cheap, and ends as soon as the system has done its work. */
+const SIMULATED_PATIENCE = '300s';
+
+export interface ClusterOptions {
+  config?: Fields | undefined;
+  /** Whether some requests may never get a reply. Their clients must not wait for all of the patience. */
+  losesRequests?: boolean | undefined;
+}
+
+function chooseLimits({ setup, system, awaitsService, isSimulated }: EdgeBasis, losesRequests = false) {
+  if (!awaitsService || !isSimulated) return setup.limits;
+  const { patience = SIMULATED_PATIENCE, timeout } = system.limits ?? {};
+  const mayIgnoreRequests = system.spec.checkOptions?.progress?.everyNode === false;
+  const isPatient = timeout === undefined && !losesRequests && !mayIgnoreRequests;
+  return { patience, ...(isPatient && { timeout: patience }), ...setup.limits };
+}
+
 /** Returns the keys of a scenario that describe its cluster. */
-export function describeCluster({ setup, system }: EdgeBasis, config = setup.config): Fields {
-  return { nodes: { count: setup.nodes }, config, limits: setup.limits, given: system.given };
+export function describeCluster(basis: EdgeBasis, { config, losesRequests }: ClusterOptions): Fields {
+  const { setup, system } = basis;
+  const limits = chooseLimits(basis, losesRequests);
+  return { nodes: { count: setup.nodes }, config: config ?? setup.config, limits, given: system.given };
 }
 
 /** Each node has its own client, because a system may give its guarantees only to a client that stays with one node. */
@@ -127,17 +148,21 @@ export interface Drawing {
   round: number;
   /** Is added to each unique value, and to each amount. */
   offset?: number;
+  /** Whether the arguments are drawn at random, instead of meeting those of the round's other calls. */
+  isRandom?: boolean;
 }
 
 /** Moves the shared draws, so that successive rounds meet on different keys. */
 const ROUND_SHIFT = 0.37;
 
 /** Draws the arguments of an operation as a workload does. Unique values differ between rounds and operations. */
-export function drawCall(basis: EdgeBasis, operation: string, at: string, { round, offset = 0 }: Drawing): EdgeCall {
+export function drawCall(basis: EdgeBasis, operation: string, at: string, drawing: Drawing): EdgeCall {
+  const { round, offset = 0, isRandom } = drawing;
   const { system, nodes, balances, placement, settings } = basis;
   const names = Object.keys(system.operations);
   const ordinal = offset + round * names.length + names.indexOf(operation);
   const shared = createSharedDraw();
+  const drawDistinct = (purpose: string) => keyedRandom(1, purpose, operation)(round);
   const args = system.operations[operation].draw({
     at,
     client: clientAt(basis, at),
@@ -148,8 +173,8 @@ export function drawCall(basis: EdgeBasis, operation: string, at: string, { roun
     amount: [offset + 1, offset + 6],
     config: settings,
     state: {},
-    draw: (purpose) => (shared(purpose) + ROUND_SHIFT * round) % 1,
-    drawDistinct: (purpose) => keyedRandom(1, purpose, operation)(round),
+    draw: isRandom ? drawDistinct : (purpose) => (shared(purpose) + ROUND_SHIFT * round) % 1,
+    drawDistinct,
   });
   return routeCall(basis, { at, operation, args });
 }

@@ -38,12 +38,59 @@ const ledger = (pay: object) => ({
 });
 const LEASES = { operations: { lease: { args: { ttl: { int: [1, 5] }, owner: 'unique' } } }, checks: ['invariants'] };
 
-test('retries are tested only if the file names the transaction ID, or its specification asks for them', () => {
-  expect(namesOf(openSystem(ledger({})))).not.toContain('late-retries');
+test('retries are tested whenever a request carries a transaction ID', () => {
+  expect(namesOf(openSystem(ledger({})))).toContain('late-retries');
   expect(namesOf(openSystem(ledger({ rename: { tx: 'ref' } })))).toContain('late-retries');
-  expect(namesOf(openSystem(ledger({ args: { tx: 'tx' } })))).toContain('late-retries');
-  const mark = '<span id="once" class="must" data-edges="retries">A payment is booked once.</span>';
-  expect(namesOf(openSystem(ledger({}), mark))).toContain('late-retries');
+  expect(namesOf(openSystem(ledger({ args: { tx: null } })))).not.toContain('late-retries');
+});
+
+test('the faults of a suite are those that the system tolerates, on both hosts', () => {
+  const faultsOf = (keys: object, isSimulated: boolean) =>
+    deriveEdgeScenarios(openSystem({ ...LEASES, ...keys }), { isSimulated })
+      .filter(({ document }) => document.faults !== undefined && document.requirements === undefined)
+      .flatMap(({ document }) => document.faults as object[])
+      .flatMap((fault) =>
+        ['partition', 'pause', 'delay', 'loss', 'duplicate', 'reorder', 'crash'].filter((kind) => kind in fault),
+      );
+  for (const isSimulated of [true, false]) {
+    const kindsOf = (keys: object) => [...new Set(faultsOf(keys, isSimulated))];
+    expect(kindsOf({})).toEqual(['partition', 'pause', 'delay']);
+    expect(kindsOf({ nodeCounts: [1], tolerates: { crashes: true, loss: true } })).toEqual(['pause', 'crash']);
+    expect(kindsOf({ tolerates: { loss: true, reordering: true } })).toEqual([
+      'partition',
+      'pause',
+      'delay',
+      'loss',
+      'reorder',
+    ]);
+  }
+});
+
+test.each([
+  [{ int: [5000, 90_000] }, 5000, 90_000],
+  [{ oneOf: [250] }, 250, 250],
+])('payments have the amounts of the generator %j, which the balances cover', (amount, low, high) => {
+  const scenarios = deriveEdgeScenarios(openSystem(ledger({ args: { amount } })));
+  for (const { name, document } of scenarios.filter(({ name }) => !/large|zero/.test(name))) {
+    const amounts = [document.steps ?? []].flat().flatMap((step) => Object(step).do?.pay?.amount ?? []);
+    expect({ name, others: amounts.filter((one) => one < low || one > high) }).toEqual({ name, others: [] });
+    expect(Object(document.config).balances.ann).toBeGreaterThanOrEqual(high);
+  }
+});
+
+test('a script waits for service, and ends by reading each key that it wrote at each node', () => {
+  const operations = {
+    save: { means: 'write', args: { key: { int: [100, 999] } } },
+    load: { means: 'read', args: { key: { int: [0, 2] } } },
+  };
+  const system = openSystem({ operations, checks: [{ linearizability: { model: 'register' } }] });
+  const { document } = deriveEdgeScenarios(system).find(({ name }) => name === 'reference-edge-second-init')!;
+  const steps = [document.steps].flat().map((step) => Object(step));
+  expect(steps[0]).toEqual({ until: 'serving' });
+  const lastWrite = steps.findLastIndex((step) => step.do?.save);
+  const reads = steps.slice(lastWrite + 1).map((step) => `${step.at} ${step.do?.load?.key}`);
+  for (const { key } of steps.flatMap((step) => step.do?.save ?? []))
+    expect(reads).toEqual(expect.arrayContaining(['n1', 'n2', 'n3'].map((node) => `${node} ${key}`)));
 });
 
 test('clusters below three nodes are tried only if the file lists them', () => {
@@ -86,7 +133,8 @@ test('an operation follows those whose results it needs, and each scenario is va
     cancel: { args: { id: { from: 'book.id' } } },
     book: { args: { key: { text: ['k', 'unique'] } } },
   };
-  const scenarios = openConformanceScenarios(openSystem({ operations, checks: ['invariants'] }));
+  const tolerates = { loss: true, duplication: true, reordering: true, crashes: true };
+  const scenarios = openConformanceScenarios(openSystem({ operations, tolerates, checks: ['invariants'] }));
   expect(scenarios.length).toBeGreaterThan(6);
   expect(scenarios.filter(({ source }) => authorOf({ scenario: source }) === 'user')).toEqual([]);
 });

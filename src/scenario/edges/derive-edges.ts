@@ -20,6 +20,7 @@ import {
   type Fields,
   tryFirstRequest,
 } from './basis.js';
+import { injectToleratedFaults } from './faults.js';
 import { listTestedOperations, rejectInvalidRequests } from './invalid-requests.js';
 import { interruptRecovery } from './restarts.js';
 import { loseReplies, repeatRequests, runLong, useOtherSize } from './unusual-loads.js';
@@ -60,6 +61,7 @@ const VARIATIONS: readonly ((basis: EdgeBasis) => Edge[])[] = [
   queryOutcomes,
   dumpLaterPage,
   rejectInvalidRequests,
+  injectToleratedFaults,
 ];
 
 /** Servers and Maelstrom's workloads are not bound by the node protocol. Without a safety check, nothing could judge a result. */

@@ -5,6 +5,7 @@
  * meaning of the field excludes it, or if a mark of the specification names it.
  */
 
+import { BASIC_CHECKS } from '../../../checkers/registry.js';
 import { FLAWS, type Flaw } from '../../banks/system/edge-kinds.js';
 import { ERROR_CODES } from '../../history/error-codes.js';
 import { isMoneyOperation, meaningOf } from '../../history/meaning.js';
@@ -43,6 +44,8 @@ interface RequestField {
 interface InvalidRequest {
   at: string;
   body: Fields;
+  /** The same request without its flaw. */
+  control?: Fields;
   requirement: Requirement;
   codes: readonly number[];
   /** Whether it is a move that no ledger can make sense of, so that no balance may change. */
@@ -158,9 +161,11 @@ function listFlawedRequests(basis: EdgeBasis, call: EdgeCall, nextTx: () => stri
       const usual = [ERROR_CODES.malformedRequest.code, ...(isAccount ? [ERROR_CODES.keyDoesNotExist.code] : [])];
       const isImpossible = MOVE_ARGUMENTS.includes(field.name) && ['missing', 'negative', 'fractional'].includes(flaw);
       const value = makeFlawed(flaw, valid);
+      const control = buildFirstRequest(basis, call, nextTx())!;
       return {
         at: call.at,
-        body: withFieldPath(buildFirstRequest(basis, call, nextTx()), field.path.split('.'), value),
+        body: withFieldPath(control, field.path.split('.'), value),
+        ...(!basis.isExact && { control }),
         requirement,
         codes: requirement.codes ?? usual,
         isImpossibleMove: field.isMoney && isImpossible && basis.updates.includes(call.operation),
@@ -191,10 +196,10 @@ const MAX_CLIENTS = 50;
 /** The requests have different clients, so that none depends on another. */
 function toSteps({ isExact, system }: EdgeBasis, requests: readonly InvalidRequest[]): Fields[] {
   const mayBeUnavailable = !isExact || system.groups !== undefined;
-  const steps = requests.map(({ at, body, requirement, codes }, i) => {
+  const steps = requests.map(({ at, body, control, requirement, codes }, i) => {
     const allowed = [...codes, ...(mayBeUnavailable ? [ERROR_CODES.temporarilyUnavailable.code] : [])];
     const expect = { code: allowed.length === 1 ? allowed[0] : { oneOf: allowed } };
-    return { client: `r${(i % MAX_CLIENTS) + 1}`, at, raw: body, expect, requirement: requirement.name };
+    return { client: `r${(i % MAX_CLIENTS) + 1}`, at, raw: body, expect, control, requirement: requirement.name };
   });
   // A node of an unknown design may ignore them all, and the clients must not wait for it one after the other.
   return isExact ? steps : [{ together: steps }];
@@ -229,7 +234,7 @@ export function rejectInvalidRequests(basis: EdgeBasis): Edge[] {
       title: level === 'must' ? 'invalid requests get their error codes' : 'malformed requests get error 12',
       comment: 'Each raw request has one flaw. It gets an error and changes nothing.',
       requirements: [...new Set(requests.map(({ requirement }) => requirement))],
-      keys: script.finish(),
+      keys: script.finish({ losesRequests: true }),
     };
   });
   const impossible = all.filter((one) => isApart(one) && one.requirement.level === 'should');
@@ -238,17 +243,24 @@ export function rejectInvalidRequests(basis: EdgeBasis): Edge[] {
 
 /** No checker knows what an invalid request does if a node accepts it. But if nothing else is sent, the balances are known. */
 function keepBalances(basis: EdgeBasis, requests: readonly InvalidRequest[]): Edge {
-  const script = createScript(basis);
-  for (const step of toSteps(basis, requests)) script.add(step);
-  const balances = Object.fromEntries(Object.keys(basis.balances).map((account) => [account, 10]));
-  // A node that serves only reads need not take a lock, which the check cannot tell from missing events.
-  const hasLocks = basis.system.spec.checks.includes('mutual-exclusion');
-  const checks = ['default', { 'mutual-exclusion': { optional: true } }];
+  const script = createScript(basis, 10, { sendsNoUpdates: true });
+  for (const step of toSteps(
+    basis,
+    requests.map(({ control: _, ...one }) => one),
+  ))
+    script.add(step);
+  const balance = 10 * findLedger(basis)!.scale;
+  const balances = Object.fromEntries(Object.keys(basis.balances).map((account) => [account, balance]));
+  // No update takes effect, so the system's checks may have nothing to examine. They can still fail.
+  const idle = basis.system.spec.checks.filter(
+    (name) => !BASIC_CHECKS.includes(name) && (basis.system.isDefaultCheck?.(name, basis.settings) ?? true),
+  );
+  const checks = ['default', ...idle.map((name) => ({ [name]: { optional: true } }))];
   return {
     name: 'invalid-moves',
     title: 'invalid requests move no money',
     comment: 'Each raw request lacks an account or a valid amount. Whatever its reply is, no balance may change.',
     requirements: [],
-    keys: { ...script.finish(), ...(hasLocks && { checks }), finally: { balances } },
+    keys: { ...script.finish({ losesRequests: true }), checks, finally: { balances } },
   };
 }

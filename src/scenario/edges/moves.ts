@@ -21,12 +21,36 @@ export interface EdgeLedger {
   move(move: Move, at: string): EdgeCall;
   /** Returns a read that shows an account's balance once the nodes have settled. */
   read(account: string): EdgeCall | undefined;
-  /** Returns the `config` of a scenario in which every account starts with this balance. */
+  /** What a unit of a balance is worth. It is above 1 if the system file draws larger amounts than the default generator. */
+  scale: number;
+  /** Returns the `config` of a scenario in which every account starts with this many units. */
   configure(balance: number): Fields;
 }
 
-/** Returns undefined if the system has no operation that moves money, or its accounts cannot be configured. */
-export function findLedger(basis: EdgeBasis): EdgeLedger | undefined {
+/** The largest amount that `drawCall` gets from the default generator. */
+const USUAL_MAX_AMOUNT = 6;
+const AMOUNT_SAMPLES = 32;
+const ACCOUNT_ARGUMENTS = ['from', 'to', 'account'];
+
+/** Returns valid arguments of an operation if the system file draws its amounts itself. A node may accept no others. */
+function sampleOwnAmounts(basis: EdgeBasis, operation: string): Fields[] {
+  const draw = (round: number, offset = 0) =>
+    drawCall(basis, operation, basis.nodes[0], { round, offset, isRandom: true }).args;
+  // Only the default generators follow the range of a workload.
+  if (basis.isExact || measureAmount(draw(0)) !== measureAmount(draw(0, 1000))) return [];
+  return Array.from({ length: AMOUNT_SAMPLES }, (_, round) => draw(round));
+}
+
+function measureAmount({ amount, legs }: Fields): number {
+  const sizes = Array.isArray(legs) ? legs.map((leg) => Math.abs(leg?.change)) : [Number(amount)];
+  return Math.max(0, ...sizes.filter(Number.isFinite));
+}
+
+/**
+ * Returns undefined if the system has no operation that moves money, or its accounts cannot be configured. A move has the amounts
+ * and accounts of the system file's own generators, if it has any. `setsAmounts` keeps the requested amounts even then.
+ */
+export function findLedger(basis: EdgeBasis, { setsAmounts = false } = {}): EdgeLedger | undefined {
   const { system, updates, nodes, placement } = basis;
   const names = Object.keys(basis.balances);
   const takes = (operation: string, argument: string) => argument in argumentSchemasOf(basis, operation);
@@ -42,10 +66,23 @@ export function findLedger(basis: EdgeBasis): EdgeLedger | undefined {
   /** An operation that names no account acts on that of its node. */
   const ownerOf = (account: string | undefined, at: string) => (nodes.includes(account ?? '') ? account! : at);
 
+  const samples = new Map(operations.map((name) => [name!, setsAmounts ? [] : sampleOwnAmounts(basis, name!)]));
+  const scale = Math.max(1, Math.ceil(Math.max(...[...samples.values()].flat().map(measureAmount)) / USUAL_MAX_AMOUNT));
+
   function call(operation: string, at: string, given: Fields): EdgeCall {
-    const known = Object.entries(given).filter(([name, value]) => value !== undefined && takes(operation, name));
+    const schemas = argumentSchemasOf(basis, operation);
+    const own = samples.get(operation) ?? [];
+    const sample = own[Number(given.amount) % own.length];
+    const hasOwnAccounts =
+      !basis.isExact &&
+      samples.has(operation) &&
+      ACCOUNT_ARGUMENTS.some((name) => name in schemas && schemas[name].format === undefined);
+    const drawn = [...(sample ? ['amount', 'legs'] : []), ...(hasOwnAccounts ? ACCOUNT_ARGUMENTS : [])];
+    const known = Object.entries(given).filter(
+      ([name, value]) => value !== undefined && name in schemas && !drawn.includes(name),
+    );
     const { args } = drawCall(basis, operation, at, { round: 0 });
-    return routeCall(basis, { at, operation, args: { ...args, ...Object.fromEntries(known) } });
+    return routeCall(basis, { at, operation, args: { ...args, ...sample, ...Object.fromEntries(known) } });
   }
 
   return {
@@ -66,7 +103,8 @@ export function findLedger(basis: EdgeBasis): EdgeLedger | undefined {
       // Another node than the one that took the moves must know of them too.
       return operation === undefined ? undefined : call(operation, ownerOf(account, nodes[1] ?? nodes[0]), { account });
     },
-    configure,
+    scale,
+    configure: (balance) => configure(balance * scale),
   };
 }
 

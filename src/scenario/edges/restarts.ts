@@ -3,18 +3,16 @@
 import type { DiskCall } from '../../hosts/node-api/machine-faults.js';
 import { drawCall, type Edge, type EdgeBasis, type Fields, findMarked, withSourceOperations } from './basis.js';
 import { findLedger } from './moves.js';
-import { createScript, type Script } from './script.js';
+import { createScript, type Script, SETTLING_TIME } from './script.js';
 
 /** It is over before the other nodes can notice it. */
 const DOWNTIME = '20ms';
-/** Replicas may still write after the reply to an update. */
-const SETTLING_TIME = '300ms';
 /** Keeps the unique values of later rounds apart from those of a script's own. */
 const FIRST_ROUND_AFTER_RESTART = 1000;
 
 function restartAll({ nodes }: EdgeBasis, script: Script): void {
   script.add({ fault: { crash: nodes, for: DOWNTIME } });
-  script.warmUp();
+  script.awaitReads();
 }
 
 /**
@@ -30,8 +28,12 @@ export function withAndWithoutRestarts(
   const plain = { ...edge, keys: script.finish() };
   if (!basis.system.spec.tolerates.crashes) return [plain];
   restartAll(basis, script);
+  script.readBack();
+  script.awaitUpdates();
   for (const [i, at] of basis.contacts.entries()) script.round(at, { round: FIRST_ROUND_AFTER_RESTART + i });
   restartAll(basis, script);
+  script.readBack();
+  script.awaitUpdates();
   revisit?.();
   return [
     plain,
@@ -40,7 +42,7 @@ export function withAndWithoutRestarts(
       name: `${edge.name}-restarts`,
       title: `${edge.title}, and two restarts`,
       comment: `${edge.comment} They must also survive restarts.`,
-      keys: script.finish(),
+      keys: script.finish({ losesRequests: true }),
     },
   ];
 }
@@ -89,12 +91,13 @@ export function interruptRecovery(given: EdgeBasis): Edge[] {
     script.add({ wait: SETTLING_TIME });
     script.add(crashAt('write', nth, { keepsCache: true }));
     update(round, 2 * round + 1);
-    script.warmUp();
+    script.awaitReads();
     read(2 * round + 1);
     script.add({ ...crashAt(RECOVERY_CALLS[round % RECOVERY_CALLS.length], 1), as: `recovery-${round}` });
     restartAll(basis, script);
     script.add({ heal: `recovery-${round}` });
     read(2 * round + 1);
+    script.awaitUpdates();
   }
   for (const [i, at] of contacts.entries()) script.round(at, { round: FIRST_ROUND_AFTER_RESTART + i });
   return [
@@ -103,7 +106,7 @@ export function interruptRecovery(given: EdgeBasis): Edge[] {
       title: 'crashes before a sync and during recovery, and power losses',
       comment: 'What a restarted node reads from its disk may not be durable yet.',
       requirements: findMarked(basis, 'recovery'),
-      keys: { host: 'sim', ...script.finish() },
+      keys: { host: 'sim', ...script.finish({ losesRequests: true }) },
     },
   ];
 }

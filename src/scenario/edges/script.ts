@@ -1,6 +1,9 @@
 /** Writes the steps of an edge scenario. If the specification fixes the results, a model of the balances supplies them. */
 
+import { canonicalJson } from '../../history/json/exact-json.js';
+import { listReadsOfUpdate } from '../../run/drivers/read-back.js';
 import {
+  type ClusterOptions,
   clientAt,
   type Drawing,
   describeCluster,
@@ -8,9 +11,10 @@ import {
   type EdgeBasis,
   type EdgeCall,
   type Fields,
+  routeCall,
   withSourceOperations,
 } from './basis.js';
-import { createBalanceModel, findLedger, type Move } from './moves.js';
+import { createBalanceModel, type EdgeLedger, findLedger, type Move } from './moves.js';
 
 interface StepOptions {
   at?: string;
@@ -28,25 +32,64 @@ export interface Script {
   move(move: Move, options?: StepOptions): string;
   /** Calls each operation of the mix once at a node, the updates first. A ledger moves one coin. */
   round(at: string, drawing: Drawing, options?: StepOptions): void;
-  /** Waits until restarted nodes can serve requests again. */
-  warmUp(): void;
+  /** Waits until restarted nodes serve reads again. No update is sent meanwhile, because it could hide what they have lost. */
+  awaitReads(): void;
+  /** Waits until they serve updates too. */
+  awaitUpdates(): void;
+  /** Reads the keys and accounts of the latest updates at every node, if the specification does not fix the results. */
+  readBack(): void;
   readAccounts(): void;
-  /** Returns the keys of a scenario that has the steps so far, and then a read of each account. */
-  finish(): Fields;
+  /** Returns the keys of a scenario that has the steps so far, and then reads what they wrote. */
+  finish(options?: Pick<ClusterOptions, 'losesRequests'>): Fields;
 }
 
-export function createScript(basis: EdgeBasis, initialBalance = 10): Script {
-  const { isExact, warmUpMs, contacts } = basis;
-  const ledger = findLedger(basis);
+interface ScriptOptions {
+  ledger?: EdgeLedger | undefined;
+  /** Whether the balances must stay as they are. */
+  sendsNoUpdates?: boolean;
+}
+
+/** Replicas may still write after the reply to an update, and restarted nodes need a moment to come up. */
+export const SETTLING_TIME = '300ms';
+const MAX_READS_PER_NODE = 8;
+
+/** Returns reads of the latest keys that `calls` have written. The client of each node reads there, and so does the writer if it may move. */
+function listReadBackSteps(basis: EdgeBasis, calls: readonly EdgeCall[]): Fields[] {
+  const { system, nodes, updates, mayMove } = basis;
+  const reads = [...new Set([...basis.reads, ...(system.finalRead?.operations ?? [])])];
+  const latest = new Map(
+    calls
+      .filter(({ operation }) => updates.includes(operation))
+      .flatMap(({ at, operation: name, args }) =>
+        listReadsOfUpdate(system.operations, reads, { name, arguments: args }).map(
+          (read) => [canonicalJson(read), { read, writer: clientAt(basis, at) }] as const,
+        ),
+      ),
+  );
+  return [...latest.values()].slice(-MAX_READS_PER_NODE).flatMap(({ read, writer }, round) =>
+    nodes.map((node) => {
+      const drawn = drawCall(basis, read.name, node, { round });
+      const { at, args } = routeCall(basis, { ...drawn, args: { ...drawn.args, ...read.arguments } });
+      return { client: mayMove ? writer : clientAt(basis, at), at, do: { [read.name]: args } };
+    }),
+  );
+}
+
+export function createScript(basis: EdgeBasis, initialBalance = 10, options: ScriptOptions = {}): Script {
+  const { isExact, awaitsService, warmUpMs, contacts } = basis;
+  const { ledger = findLedger(basis), sendsNoUpdates } = options;
   const model = ledger && createBalanceModel(ledger, initialBalance);
   const warmUp: Fields[] = warmUpMs === 0 ? [] : [{ wait: `${warmUpMs}ms` }];
-  const steps = [...warmUp];
+  const steps: Fields[] = awaitsService ? [{ until: sendsNoUpdates ? 'serving reads' : 'serving' }] : [...warmUp];
+  const calls: EdgeCall[] = [];
+  const listReadBack = () => (awaitsService ? listReadBackSteps(basis, calls) : []);
 
   function toStep({ at, operation, args }: EdgeCall, keys: Fields = {}): Fields {
     return { client: clientAt(basis, at), at, do: { [operation]: args }, ...keys };
   }
 
   function call(one: EdgeCall, keys?: Fields): void {
+    calls.push(one);
     steps.push(toStep(one, keys));
   }
 
@@ -78,12 +121,17 @@ export function createScript(basis: EdgeBasis, initialBalance = 10): Script {
       );
       for (const operation of others) call(drawCall(basis, operation, at, drawing), options.keys);
     },
-    warmUp: () => void steps.push(...warmUp),
+    awaitReads() {
+      const until = basis.reads.length > 0 ? 'serving reads' : 'serving';
+      steps.push(...(awaitsService ? [{ wait: SETTLING_TIME }, { until: 'settled' }, { until }] : warmUp));
+    },
+    awaitUpdates: () => void steps.push(...(awaitsService ? [{ until: 'serving' }] : [])),
+    readBack: () => void steps.push(...listReadBack()),
     readAccounts: () => void steps.push(...listAccountReads()),
-    finish() {
+    finish({ losesRequests } = {}) {
       const finalState = isExact && model && { finally: { balances: { ...model.balances } } };
-      const cluster = describeCluster(basis, ledger?.configure(initialBalance));
-      return { ...cluster, steps: [...steps, ...listAccountReads()], ...finalState };
+      const cluster = describeCluster(basis, { config: ledger?.configure(initialBalance), losesRequests });
+      return { ...cluster, steps: [...steps, ...listReadBack(), ...listAccountReads()], ...finalState };
     },
   };
 }

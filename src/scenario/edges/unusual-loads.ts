@@ -3,6 +3,7 @@
 import { CHECKS_OF_ONE_CLIENT, meaningOf } from '../../history/meaning.js';
 import {
   buildFirstRequest,
+  type ClusterOptions,
   describeCluster,
   drawCall,
   type Edge,
@@ -11,24 +12,35 @@ import {
   findMarked,
 } from './basis.js';
 import { findLedger } from './moves.js';
-import { recognizesRetries } from './unusual-requests.js';
+import { carriesTx } from './unusual-requests.js';
 
 const NETWORK = { delay: { exponential: '3ms' } };
 const CLIENTS = ['c1', 'c2', 'c3'];
 
-/** Returns the keys of a scenario with this workload. Each account of a ledger starts with `balance`. */
-function describeLoad(basis: EdgeBasis, workload: Fields, balance = 10): Fields {
-  const { system, setup, isExact, warmUpMs } = basis;
-  const mayMove = setup.anyNode ?? system.movesClients ?? false;
+interface LoadOptions extends Pick<ClusterOptions, 'losesRequests'> {
+  /** The initial balance of each account of a ledger. */
+  balance?: number;
+}
+
+/** Returns the keys of a scenario with this workload. */
+export function describeLoad(
+  basis: EdgeBasis,
+  workload: Fields,
+  { balance = 10, losesRequests }: LoadOptions = {},
+): Fields {
+  const { system, setup, isExact, awaitsService, warmUpMs, mayMove } = basis;
   const mayRedirect = mayMove || !system.spec.checks.some((name) => CHECKS_OF_ONE_CLIENT.includes(name));
   // The clients of a built-in protocol wait for a leader by themselves.
   const patience = !isExact && {
-    periods: [{ at: '0ms', for: `${warmUpMs}ms`, think: `${2 * warmUpMs}ms` }],
+    ...(awaitsService
+      ? { awaitService: true, readBack: true }
+      : { periods: [{ at: '0ms', for: `${warmUpMs}ms`, think: `${2 * warmUpMs}ms` }] }),
     think: { uniform: ['0ms', '20ms'] },
     ...(mayRedirect && basis.contacts.length > 1 && { redirect: true }),
   };
   const usual = { mix: setup.mix, amount: [1, 6], route: mayMove ? 'any' : 'own', ...patience };
-  return { ...describeCluster(basis, findLedger(basis)?.configure(balance)), workload: { ...usual, ...workload } };
+  const config = findLedger(basis)?.configure(balance);
+  return { ...describeCluster(basis, { config, losesRequests }), workload: { ...usual, ...workload } };
 }
 
 const SIZE_TITLES: Readonly<Record<number, string>> = { 1: 'a single node', 2: 'a pair of nodes', 11: 'eleven nodes' };
@@ -54,7 +66,10 @@ export function runLong(basis: EdgeBasis): Edge[] {
       title: 'a long run',
       comment: 'Counters, logs and tables grow past the sizes that the other scenarios reach.',
       requirements: findMarked(basis, 'long-run'),
-      keys: { ...describeLoad(basis, { clients: CLIENTS.length, operations: 300 }, 1000), network: NETWORK },
+      keys: {
+        ...describeLoad(basis, { clients: CLIENTS.length, operations: 300 }, { balance: 1000 }),
+        network: NETWORK,
+      },
     },
   ];
 }
@@ -72,25 +87,29 @@ function survivesLostReply({ system: { spec, operations }, isExact }: EdgeBasis,
 
 /** Nodes may forward requests and replies to each other, so each fault names a client. */
 export function loseReplies(basis: EdgeBasis): Edge[] {
-  const { system, setup, isExact, isSimulated } = basis;
+  const { system, isExact, isSimulated } = basis;
   const updates = (findLedger(basis)?.operations ?? basis.updates).filter((name) => survivesLostReply(basis, name));
   const requests = listRequestTypes(basis, updates);
   const replies = Object.entries(system.spec.messages).flatMap(([type, { answers = '', alsoAnswers = [] }]) =>
     [answers, alsoAnswers].flat().some((request) => requests.includes(request)) ? type : [],
   );
   if (replies.length === 0) return [];
-  const load = describeLoad(basis, {
-    clients: CLIENTS.length,
-    // With fewer, the reply to every update might be lost, which would leave the run undecided.
-    operations: 54,
-    amount: [4, 12],
-    redirect: undefined,
-    // Something must show that the system works after the losses.
-    calm: isExact || system.finalRead !== undefined ? undefined : 'all',
-  });
+  const load = describeLoad(
+    basis,
+    {
+      clients: CLIENTS.length,
+      // With fewer, the reply to every update might be lost, which would leave the run undecided.
+      operations: 54,
+      amount: [4, 12],
+      redirect: undefined,
+      // Something must show that the system works after the losses.
+      calm: isExact || system.finalRead !== undefined ? undefined : 'all',
+    },
+    { losesRequests: true },
+  );
   // A short timeout saves time, but the operations of a system file may be slow.
   const keepsTimeout = system.limits?.timeout !== undefined || (isSimulated && system.specifications === undefined);
-  const limits = keepsTimeout ? setup.limits : { ...setup.limits, timeout: '1s' };
+  const limits = keepsTimeout ? load.limits : { ...Object(load.limits), timeout: '1s' };
   // No node misses a message, so the final state must be right even if the system does not tolerate loss.
   const tolerates = isExact ? undefined : { loss: true };
   const faults = replies.flatMap((message) => CLIENTS.map((to) => ({ at: '0ms', loss: 0.3, only: { message, to } })));
@@ -108,7 +127,7 @@ export function loseReplies(basis: EdgeBasis): Edge[] {
 /** Only the checks of money know a step that repeats a `tx` as a retry. For the others, the network repeats the request. */
 export function repeatRequests(basis: EdgeBasis): Edge[] {
   const moves = findLedger(basis)?.operations ?? [];
-  const withTx = basis.updates.filter((name) => !moves.includes(name) && recognizesRetries(basis, name));
+  const withTx = basis.updates.filter((name) => !moves.includes(name) && carriesTx(basis, name));
   const types = listRequestTypes(basis, withTx);
   if (types.length === 0) return [];
   const describeRepeats = (workload: Fields, fault: Fields) => ({

@@ -1,8 +1,8 @@
 /** Scripts of valid requests that are unusual in one way, which must not change their results. */
 
 import { UNKNOWN_FIELD } from '../../banks/system/peers.js';
-import { isOfNodeProtocol } from '../../banks/system/requirements.js';
 import { ERROR_CODES } from '../../history/error-codes.js';
+import { meaningOf } from '../../history/meaning.js';
 import { TX_ARGUMENT } from '../../run/clients/operation-builders.js';
 import {
   argumentSchemasOf,
@@ -35,15 +35,37 @@ const LARGE_UNIT = 10_000_000_000_001;
 /** An operation may need thousands of unique values, which must all stay below 2^53. */
 const LARGE_OFFSET = 10_000_000_001;
 
+/** The first three fit into 32 bits, but their sum does not. */
+const LARGE_SUMMANDS = [2_000_000_001, 2_000_000_003, 1_000_000_007, LARGE_OFFSET];
+/** The argument of each meaning that a node adds up. */
+const SUMMED_ARGUMENTS: Readonly<Record<string, string>> = { add: 'delta', deposit: 'amount' };
+
+/** A constant, or a choice among a few values, may be all that a node accepts. So only a range of integers is exceeded. */
+function addLargeSums(basis: EdgeBasis, script: Script): void {
+  const { system, updates, contacts } = basis;
+  for (const operation of updates) {
+    const argument = SUMMED_ARGUMENTS[meaningOf(system.spec, operation)];
+    const isRange = argumentSchemasOf(basis, operation)[argument]?.type === 'integer';
+    if (!isRange || system.operations[operation].references !== undefined) continue;
+    for (const [i, at] of contacts.entries()) {
+      const call = drawCall(basis, operation, at, { round: 0 });
+      for (const summand of LARGE_SUMMANDS)
+        script.call({ ...call, args: { ...call.args, [argument]: summand + 2 * i } });
+    }
+  }
+}
+
 export function useLargeNumbers(basis: EdgeBasis): Edge[] {
   const { contacts, balances } = basis;
-  const ledger = findLedger(basis);
+  const ledger = findLedger(basis, { setsAmounts: true });
   // Deposits must not take the total past 2^53.
   const unit = Math.min(LARGE_UNIT, Math.floor(Number.MAX_SAFE_INTEGER / (30 * Object.keys(balances).length)));
-  const script = createScript(basis, 10 * unit);
+  const script = createScript(basis, 10 * unit, { ledger });
   if (ledger !== undefined) runBasicMoves(basis, ledger, script, unit);
-  else
+  else {
     for (const [round, at] of [...contacts, ...contacts].entries()) script.round(at, { round, offset: LARGE_OFFSET });
+    addLargeSums(basis, script);
+  }
   const hasLargeNumber = /\d{11}/.test(JSON.stringify(script.finish().steps));
   if (!hasLargeNumber) return [];
   return withAndWithoutRestarts(basis, script, {
@@ -139,8 +161,8 @@ export function useOddIds(basis: EdgeBasis): Edge[] {
     requirements: findMarked(basis, 'odd-ids'),
   };
   return withAndWithoutRestarts(basis, script, edge, () => {
-    if (!ledger?.hasTx) readWithIds();
-    else if (ledger.operations.every((name) => recognizesRetries(basis, name))) moveWithIds(ledger);
+    if (ledger?.hasTx) moveWithIds(ledger);
+    else readWithIds();
   });
 }
 
@@ -148,7 +170,7 @@ export function addUnknownFields(basis: EdgeBasis): Edge[] {
   const requirements = findMarked(basis, 'unknown-fields');
   const requirement = requirements.at(-1)?.name;
   const expect = { anyOf: ['ok', 'refused', { code: { noneOf: [ERROR_CODES.malformedRequest.code] } }] };
-  const keys = { extra: UNKNOWN_FIELD, expect, requirement };
+  const keys = { extra: UNKNOWN_FIELD, expect, requirement, ...(!basis.isExact && { control: true }) };
   const script = createScript(basis);
   for (const [round, at] of [...basis.contacts, ...basis.contacts].entries())
     script.round(at, { round }, { requirement, keys });
@@ -158,12 +180,9 @@ export function addUnknownFields(basis: EdgeBasis): Edge[] {
   ];
 }
 
-/** A system promises to recognize a retry if its file names the transaction ID, or if its specification says so. */
-export function recognizesRetries(basis: EdgeBasis, operation: string): boolean {
-  const isSpecified = !findMarked(basis, 'retries').every(isOfNodeProtocol);
-  return (
-    listTxArguments(basis, operation).length > 0 && (isSpecified || !basis.system.operations[operation].hasImpliedTx)
-  );
+/** A request with a transaction ID may be retried. A system file that cannot recognize a retry has `tx: null`. */
+export function carriesTx(basis: EdgeBasis, operation: string): boolean {
+  return listTxArguments(basis, operation).length > 0;
 }
 
 /** More than a cache of 256 transactions holds. */
@@ -172,7 +191,7 @@ const LATER_MOVES = 300;
 export function retryLate(basis: EdgeBasis): Edge[] {
   const { contacts } = basis;
   const ledger = findLedger(basis);
-  if (!ledger?.operations.every((name) => recognizesRetries(basis, name))) return [];
+  if (!ledger?.operations.every((name) => carriesTx(basis, name))) return [];
   const requirements = findMarked(basis, 'retries');
   const script = createScript(basis, 10_000);
   const moves = runBasicMoves(basis, ledger, script, basis.isExact ? 1000 : 100);

@@ -302,18 +302,22 @@ function resolveLimits(
   const raw = { ...ofSystem, ...(document.value.limits as System['limits']) };
   const maxIdle = maxIdleMs * 1e6;
   const patience = resolvePatience(document, raw.patience);
+  const usualQuiet = Math.max(DEFAULT_LIMITS.quiet, maxIdle);
+  const quiet =
+    raw.quiet === undefined ? usualQuiet : resolvePositiveDuration(document, ['limits', 'quiet'], raw.quiet);
+  // Work may go on for all of the patience, and only then does the silence begin.
+  const afterWork = quiet > usualQuiet ? Math.max(IDLE_PERIODS_TO_SETTLE * quiet, (patience ?? 0) + 2 * quiet) : 0;
   const defaults = {
     ...DEFAULT_LIMITS,
     ...(hasShortTimeout && { timeout: SHORT_TIMEOUT }),
-    quiet: Math.max(DEFAULT_LIMITS.quiet, maxIdle),
-    settle: Math.max(DEFAULT_LIMITS.settle, IDLE_PERIODS_TO_SETTLE * maxIdle, patience ?? 0),
+    settle: Math.max(DEFAULT_LIMITS.settle, IDLE_PERIODS_TO_SETTLE * maxIdle, patience ?? 0, afterWork),
   };
   const limit = (name: Exclude<keyof ScenarioLimits, 'recovery' | 'patience' | 'timerSlack' | 'traffic'>): number => {
     if (raw[name] === undefined) return defaults[name];
     return resolvePositiveDuration(document, ['limits', name], raw[name]);
   };
   const limits = {
-    quiet: limit('quiet'),
+    quiet,
     settle: limit('settle'),
     timeout: limit('timeout'),
     start: limit('start'),

@@ -11,14 +11,21 @@ import { resolveFieldRules } from './value-rules.js';
 
 type RawMap = Record<string, unknown>;
 
-/** Resolves a step's `expect` and `retry`. Without `spec`, any result may be expected. */
+/** Resolves a step's `expect`, `retry` and `control`. Without `spec`, any result may be expected. */
 export function resolveStepExpectation(
   document: ScenarioDocument,
-  { expect, retry }: RawMap,
+  { expect, retry, control }: RawMap,
   path: FieldPath,
   operation: string,
   spec: SystemSpec | undefined,
-): Pick<OperationStep, 'expect' | 'retry'> {
+): Pick<OperationStep, 'expect' | 'retry' | 'control'> {
+  if (control !== undefined && (expect === undefined || retry !== undefined))
+    document.report({
+      path: [...path, 'control'],
+      key: true,
+      message: '"control" compares the answer to a single attempt that has missed its "expect"',
+      expected: 'a step with "expect" and without "retry"',
+    });
   if (expect === undefined) {
     const message = '"retry" repeats an operation until its "expect" holds, but this step has no "expect"';
     if (retry !== undefined)
@@ -40,6 +47,7 @@ export function resolveStepExpectation(
       checkResult(document, values.result, [...place, 'result'], possibleResults(spec, operation));
     return { values };
   });
+  if (control !== undefined) return { expect: allowed, control: control as NonNullable<OperationStep['control']> };
   if (retry === undefined) return { expect: allowed };
   return { expect: allowed, retry: resolvePositiveDuration(document, [...path, 'retry'], retry) };
 }

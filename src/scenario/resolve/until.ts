@@ -1,3 +1,4 @@
+import { isServiceCondition, SERVICE_CONDITIONS } from '../../history/event.js';
 import type { ScopedRole } from '../../history/groups.js';
 import type { ScenarioDocument } from '../document.js';
 import type { ScenarioStep } from '../scenario.js';
@@ -24,12 +25,14 @@ export interface UntilContext {
 export function resolveUntilStep(context: UntilContext, step: RawMap, path: FieldPath): ScenarioStep {
   const { document, known, roles } = context;
   const { until, as, others } = step as { until: string | RawMap; as?: string; others?: string[] };
+  // A system may have a role of that name.
+  const isState = until === 'settled' || (isServiceCondition(until) && !Object.hasOwn(roles, until));
   const roleKey = ['among', 'as', 'others'].find((key) => key in step);
-  if (roleKey !== undefined && (until === 'settled' || typeof until !== 'string')) {
+  if (roleKey !== undefined && (isState || typeof until !== 'string')) {
     const message = `"${roleKey}" applies only to a step that waits for a role`;
     document.report({ path: [...path, roleKey], key: true, message, expected: `the step without "${roleKey}"` });
   }
-  if (until === 'settled') return { until };
+  if (isState) return { until };
   if (typeof until !== 'string') {
     // `init_ok` shows that a node has restarted.
     const messages = known.messages.length === 0 ? [] : [...new Set([...known.messages, 'init_ok'])];
@@ -40,7 +43,7 @@ export function resolveUntilStep(context: UntilContext, step: RawMap, path: Fiel
   if (!isKnown && !known.areRolesUnknown)
     document.report({
       path: [...path, 'until'],
-      ...unknownNameFields('condition', until, ['settled', ...Object.keys(roles)]),
+      ...unknownNameFields('condition', until, ['settled', ...SERVICE_CONDITIONS, ...Object.keys(roles)]),
     });
   const eligible = roles[until]?.among ?? known.nodes;
   const among = (step.among as string[] | undefined) ?? eligible;

@@ -26,6 +26,8 @@ interface WorkloadFields
       | 'amount'
       | 'route'
       | 'calm'
+      | 'awaitService'
+      | 'readBack'
       | 'redirect'
       | 'adaptive'
       | 'maxInDoubt'
@@ -115,6 +117,8 @@ export function resolveWorkload(
     ...(raw.redirect && { redirect: true }),
     ...(raw.adaptive && { adaptive: true }),
     ...(raw.maxInDoubt && { maxInDoubt: raw.maxInDoubt }),
+    ...(raw.awaitService && { awaitService: true }),
+    ...(raw.readBack && { readBack: true }),
     ...(raw.calm && { calm: raw.calm }),
     ...resolveSingleWriterKeys(document, raw, system),
   };

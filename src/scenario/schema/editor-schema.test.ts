@@ -53,7 +53,7 @@ test('the editor schema accepts valid scenarios and rejects invalid ones', () =>
   ]).toEqual([...Array(5).fill(true), ...Array(9).fill(false)]);
 });
 
-test('no map in the language allows unknown keys, except the body of a raw step', () => {
+test('no map in the language allows unknown keys, except the bodies of a raw step', () => {
   const open: string[] = [];
   const walk = (part: unknown, path: string): void => {
     if (typeof part !== 'object' || part === null) return;
@@ -62,7 +62,10 @@ test('no map in the language allows unknown keys, except the body of a raw step'
     for (const [key, below] of Object.entries(part)) walk(below, `${path}/${key}`);
   };
   walk(JSON.parse(formatEditorSchema(REAL)), '');
-  expect(open).toEqual([expect.stringMatching(/^\/\$defs\/raw-\w+$/)]);
+  expect(open).toEqual([
+    expect.stringMatching(/^\/\$defs\/raw-\w+$/),
+    expect.stringMatching(/^\/\$defs\/control-\w+$/),
+  ]);
 });
 
 test('every checker and rule that a system names exists', () => {

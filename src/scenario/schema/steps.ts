@@ -59,6 +59,12 @@ const extra: GrammarSchema = {
     "Further fields for each of the operation's requests, which a node must ignore. The checks do not see them.",
 };
 
+const control: GrammarSchema = {
+  const: true,
+  description:
+    'If the step misses its "expect" with an error, sends the operation again without "extra". The same error then excuses the step.',
+};
+
 /** Returns the schema of a step in which one client runs one operation. */
 export function operationStep(system: System | undefined, more: Record<string, GrammarSchema> = {}): GrammarSchema {
   const isGrouped = system?.groups !== undefined;
@@ -75,7 +81,7 @@ export function operationStep(system: System | undefined, more: Record<string, G
         description:
           'A name for this step. Error messages and {from: NAME.PATH} use it, and "heal" ends a fault by the name of its step.',
       },
-      ...(traitsOf(system?.spec).acceptsRawRequests && { extra }),
+      ...(traitsOf(system?.spec).acceptsRawRequests && { extra, control }),
       expect: expected,
       retry,
       requirement,
@@ -96,8 +102,14 @@ function rawStep(more: Record<string, GrammarSchema>): GrammarSchema {
     examples: ['{type: nonsense}'],
   };
   const at = { title: 'node', type: 'string', description: AT_DESCRIPTIONS[0]! };
+  const control: GrammarSchema = {
+    ...raw,
+    description:
+      'A valid body, which is sent if the step misses its "expect" with an error. The same error then excuses the step.',
+    examples: ['{type: read, key: 0}'],
+  };
   return recordSchema(
-    { raw, client: clientName, at, expect: expected, retry, requirement, ...more },
+    { raw, client: clientName, at, expect: expected, retry, control, requirement, ...more },
     ['raw', 'client', 'at'],
     'Sends any request, such as an invalid one. Unless it gets a definite error, the checkers treat its effect as unknown.',
   );
@@ -142,7 +154,8 @@ const background: GrammarSchema = {
 const untilStep = recordSchema(
   {
     until: {
-      description: 'settled, a role such as "leader of g1", or a pattern for a message or local event.',
+      description:
+        'settled, serving, serving reads, a role such as "leader of g1", or a pattern for a message or local event.',
       anyOf: [
         { title: 'condition', type: 'string' },
         triggerPatternSchema('the first', 'A message or local event, counted from this step.'),
@@ -158,7 +171,7 @@ const untilStep = recordSchema(
     others: { ...listSchema(schemaRef('id')), description: 'Aliases for the remaining nodes of "among", in order.' },
   },
   ['until'],
-  'Waits until the system has settled, a node holds a role, or a message or local event occurs.',
+  'Waits until the system has settled or serves requests, a node holds a role, or a message or local event occurs.',
 );
 
 /** Returns the schema of `steps`. If `system` is undefined, any operation is accepted. */

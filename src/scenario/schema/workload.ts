@@ -176,6 +176,18 @@ export function workloadSchema(operations: string[] | undefined): GrammarSchema 
         maxItems: 100,
         items: period,
       },
+      awaitService: {
+        description:
+          'Starts the workload and its faults only once the system serves requests. It waits for at most `limits.patience`.',
+        type: 'boolean',
+        default: false,
+      },
+      readBack: {
+        description:
+          'Ends the workload by reading its latest writes, in the session that wrote them and at every node.',
+        type: 'boolean',
+        default: false,
+      },
       calm: {
         description:
           'Adds a calm phase: all faults end, and clients try all kinds of operation, or only reads, on every node until the system works again or `limits.patience` has passed.',

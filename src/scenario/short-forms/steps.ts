@@ -44,6 +44,7 @@ export const OPERATION_KEYS = [
   'extra',
   'expect',
   'retry',
+  'control',
   'requirement',
   'background',
   'after',

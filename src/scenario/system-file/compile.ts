@@ -51,10 +51,6 @@ export function compileSystem(
   declareReadOnly(spec, operations, definitions, checks.checks);
   for (const [name, meaning] of Object.entries(meanings?.operations ?? {}))
     operations[name] = { ...operations[name]!, meaning };
-  for (const [name, { args = {}, rename = {} }] of Object.entries(base ? {} : definitions)) {
-    const isTxWritten = 'tx' in rename || 'tx' in (document.operations![name]?.args ?? {});
-    if ('tx' in args && !isTxWritten) operations[name] = { ...operations[name]!, hasImpliedTx: true };
-  }
   for (const name of document.session === undefined ? [] : operationNames)
     operations[name] = withSessionField(operations[name]!, document.session!);
   declareErrors(source, document, spec, operations);

@@ -45,7 +45,7 @@ export function checkLedgerCausality(history: History, guarantee: LedgerGuarante
   const findings = createFindings(history);
   const rule = CLIENT_RULES[guarantee].stale;
   const outcome = decide(history, guarantee);
-  if (outcome === 'undecided') findings.unjudged(rule, 'ambiguous', TOO_MANY_CUTS, 'unstated-assumption');
+  if (outcome === 'undecided') findings.unjudged(rule, 'ambiguous', TOO_MANY_CUTS, 'too-many-choices');
   else if (outcome !== 'holds') {
     const explanation = explainUnexplainedRead(guarantee, outcome.sessions, outcome);
     const observed = formatCallResult(outcome.sessions.reads[outcome.read].call);

@@ -32,7 +32,7 @@ export function tracksBackgroundWork(scenario: Scenario): boolean {
 /** Returns the patterns of a scenario's faults and steps that name decoded requests. */
 export function listWirePatterns({ faults, steps = [] }: Pick<Scenario, 'faults' | 'steps'>): MessagePattern[] {
   const awaited = steps.map((step) =>
-    'until' in step && step.until !== 'settled' && 'pattern' in step.until ? step.until.pattern : undefined,
+    'until' in step && typeof step.until === 'object' && 'pattern' in step.until ? step.until.pattern : undefined,
   );
   return [...faults.flatMap(listFaultPatterns), ...awaited].filter(isWirePattern) as MessagePattern[];
 }

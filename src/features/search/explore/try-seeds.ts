@@ -1,4 +1,6 @@
 import { ruleOfFinding } from '../../../../checkers/core/finding-id.js';
+import { isDefect } from '../../../../checkers/core/obligations/obligation.js';
+import { isTooHard } from '../../../../checkers/core/verdict.js';
 import type { CheckOverrides } from '../../../run/check-run.js';
 import { repeatIfDue, repeatThoroughly } from '../../../run/determinism.js';
 import type { Divergence } from '../../../run/divergence.js';
@@ -19,6 +21,7 @@ import {
   simulateFromSnapshots,
 } from '../../simulators/native/snapshot-runs.js';
 import type { SnapshotUse } from '../../simulators/native/snapshots.js';
+import { findSmallerSeed } from '../generate/smaller-runs.js';
 import { setAsideKnown } from '../kept/known-findings.js';
 import { hashBehaviours, type SeenBehaviours } from './behaviours.js';
 import { hashDeliveryOrder } from './coverage.js';
@@ -144,7 +147,7 @@ export function trySeeds(
   }
 
   for (let seed = first; seed < first + count && batch.stop === undefined; seed++)
-    addRun(batch, scenario(seed), policy, earlier, runSeed);
+    addRun(batch, scenario(seed), policy, earlier, (seeded) => runUntilDecidable(seeded, scenario, policy, runSeed));
   return batch;
 }
 
@@ -164,20 +167,26 @@ export function runFirstSeed(
   { requirements, failFast, keepsRuns }: SearchPolicy & { requirements?: CheckOverrides | undefined } = {},
   simulate: (scenario: Scenario, requirements?: CheckOverrides) => RunResult = runInSimulation,
 ): FirstSeed {
-  const scenario = scenarioOfSeed(source, seed);
+  const policy = searchPolicyOf(source, failFast, keepsRuns);
+  const original = scenarioOfSeed(source, seed);
+  let scenario = original;
   const batchOf = (run: () => SeedRun): SeedBatchResult => {
     const batch: SeedBatchResult = { first: seed, tally: createSeedTally(), orders: [] };
-    addRun(batch, scenario, searchPolicyOf(source, failFast, keepsRuns), createSeedTally(), run);
+    addRun(batch, original, policy, createSeedTally(), () => ({ ...run(), scenario }));
     return batch;
   };
   let first: SeedRun | undefined;
-  const batch = batchOf(() => {
+  function runOnce(seeded: Scenario): SeedRun {
     const startedAt = performance.now();
-    const result = simulate(scenario, requirements);
+    const result = simulate(seeded, requirements);
     const recorded = toRecordedSimulation(result, result.bytes!, performance.now() - startedAt);
+    scenario = seeded;
     first = { result, record: () => recorded };
     return first;
-  });
+  }
+  const batch = batchOf(() =>
+    runUntilDecidable(original, (smaller) => scenarioOfSeed(source, smaller), policy, runOnce),
+  );
   const history = first?.result.hung ? undefined : first?.result.bytes;
   function confirm(): SeedBatchResult {
     if (first === undefined || history === undefined) return batch;
@@ -207,16 +216,33 @@ function toRecordedSimulation(result: RunResult, history: Uint8Array, ms: number
   return { history, outcome: { stepRows, broken, silent, ...(output && { output }) }, seconds: ms / 1000 };
 }
 
+/** Replaces a generated run that is too hard for a checker by a smaller one. `scenario` is the one that ran last. */
+function runUntilDecidable(
+  scenario: Scenario,
+  scenarioOf: (seed: number) => Scenario,
+  policy: SearchPolicy,
+  run: (scenario: Scenario) => SeedRun,
+): SeedRun & { scenario: Scenario } {
+  const once = run(scenario);
+  const { verdict, checks, broken } = once.result;
+  const isOnlyTooHard = verdict.verdict === 'unknown' && checks.some(isTooHard) && !verdict.obligations.some(isDefect);
+  const mayReplace = policy.isGenerated && isOnlyTooHard && (broken ?? once.divergence) === undefined;
+  const smaller = mayReplace ? findSmallerSeed(scenario.seed) : undefined;
+  return smaller === undefined
+    ? { ...once, scenario }
+    : runUntilDecidable(scenarioOf(smaller), scenarioOf, policy, run);
+}
+
 function addRun(
   batch: SeedBatchResult,
-  scenario: Scenario,
+  original: Scenario,
   policy: SearchPolicy,
   earlier: SeedTally,
-  run: (scenario: Scenario) => SeedRun,
+  run: (scenario: Scenario) => SeedRun & { scenario: Scenario },
 ): void {
-  const { seed } = scenario;
+  const { seed } = original;
   try {
-    const { result, record, divergence } = run(scenario);
+    const { scenario, result, record, divergence } = run(original);
     // A run that its seed does not reproduce is not counted, because the command for repeating it would be wrong.
     if (divergence !== undefined) {
       batch.stop = { seed, reason: 'nondeterministic', divergence: traceDivergence(scenario, divergence) };
@@ -224,8 +250,8 @@ function addRun(
     }
     const tally = tallySeed(result, policy);
     mergeTally(batch.tally, tally);
-    if (policy.keepsRuns && !result.hung && listNewFailingSeeds(batch.tally, earlier).includes(seed))
-      batch.recordings = new Map(batch.recordings).set(seed, record());
+    if (policy.keepsRuns && !result.hung && listNewFailingSeeds(batch.tally, earlier).includes(scenario.seed))
+      batch.recordings = new Map(batch.recordings).set(scenario.seed, record());
     batch.orders.push(hashDeliveryOrder(result.log!));
     batch.behaviours ??= { firstSeeds: [], level: 0 };
     const { firstSeeds } = batch.behaviours;

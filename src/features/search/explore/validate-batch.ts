@@ -4,6 +4,7 @@ import { MAX_SEEDS_PER_FINDING } from '../../../run/determinism.js';
 import { closedRecord } from '../../../support/closed-record.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { createAjv } from '../../../support/schema-fast-path.js';
+import { SMALLER_SEED_STEP } from '../generate/smaller-runs.js';
 import { EMPTY_EXPLORATION_COVERAGE } from './coverage.js';
 import { formatSeedRange, type SeedRange } from './seed-range.js';
 import { FINDING_GROUPS, type SeedTally } from './tally.js';
@@ -124,7 +125,9 @@ function findTallyProblem(tally: SeedTally, { first, count }: SeedRange): string
   for (const group of FINDING_GROUPS) {
     for (const [key, finding] of Object.entries(tally[group])) {
       const { seeds } = finding;
-      const areSeedsValid = seeds.every((seed, i) => seed > (seeds[i - 1] ?? first - 1) && seed - first < count);
+      const areSeedsValid = seeds.every(
+        (seed, i) => seed > (seeds[i - 1] ?? first - 1) && (seed - first) % SMALLER_SEED_STEP < count,
+      );
       if (!areSeedsValid || finding.runs > runs || seeds.length !== Math.min(finding.runs, MAX_SEEDS_PER_FINDING))
         return `the seeds of ${JSON.stringify(key)} in tally.${group} do not match the runs`;
     }

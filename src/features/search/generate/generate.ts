@@ -259,13 +259,16 @@ export function chooseRequirements(
   const patientTimeout = traitsOf(spec).toleratesErrors
     ? toDuration(Math.max(1000, 10 * scaleMs))
     : addBackoff(patience);
+  const raisesQuiet = scaleMs * 1e6 > 2 * pilot.limits.quiet && stated?.quiet === undefined;
+  // The default follows `quiet` by itself, but the system's own value was chosen for a shorter one.
+  const settleMs = raisesQuiet && stated?.settle !== undefined ? pilot.limits.settle / 1e6 + 2 * scaleMs : undefined;
   const limits = {
     timeout: timeoutMs === undefined ? patientTimeout : toDuration(timeoutMs),
     patience,
-    ...(scaleMs * 1e6 > 2 * pilot.limits.quiet && { quiet: toDuration(scaleMs) }),
+    ...(raisesQuiet && { quiet: toDuration(scaleMs) }),
   };
   return {
-    limits: { ...limits, ...stated, patience: addBackoff(patience) },
+    limits: { ...limits, ...stated, patience: addBackoff(patience), ...(settleMs && { settle: toDuration(settleMs) }) },
     ...(ignoresRequests && { checks: CHECKS_FOR_SILENT_FOLLOWERS }),
   };
 }

@@ -40,6 +40,8 @@ export function drawWorkload(draw: Draws, pilot: Scenario, setup: SearchSetup, p
     route: (setup.anyNode && draw.chance(0.8)) || mustMove ? 'any' : 'own',
     ...(redirect && { redirect }),
     ...(profile.shape.load.isAdaptive && canLearn(pilot) && { adaptive: true }),
+    ...(profile.warmUpMs !== undefined && { awaitService: true }),
+    ...(needsReadBack(pilot, profile) && { readBack: true }),
     calm: hasFinalRead(pilot) && draw.chance(READ_ONLY_CALM_SHARE) ? 'reads' : 'all',
   };
 }
@@ -57,6 +59,13 @@ function hasAmbiguousAmounts(
 }
 
 const MAX_IN_DOUBT = 16;
+
+/** A final read shows each replica's state, but not to the session that wrote it. A built-in system's own reads cover both. */
+function needsReadBack(pilot: Scenario, { shape }: SystemProfile): boolean {
+  const { file, inheritsScenariosOf, movesClients } = pilot.definition;
+  const isOwn = shape.subject === 'nodes' && file !== undefined && inheritsScenariosOf === undefined;
+  return isOwn && (movesClients === true || !hasFinalRead(pilot));
+}
 
 function canLearn({ definition }: Scenario): boolean {
   return Object.values(definition.operations).some(({ learn }) => learn !== undefined);

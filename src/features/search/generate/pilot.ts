@@ -100,6 +100,7 @@ export function measureProfile(pilot: Scenario, faults: FaultChoice = {}, runs =
   const scaleMs = Math.round(Math.max(MIN_SCALE_MS, failoverMs, retries, OPERATIONS_PER_SCALE * profile.latencyMs));
   const scaled = {
     ...profile,
+    ...(isSlowToStart(pilot, profile, scaleMs) && { startupMs: 0, warmUpMs: profile.startupMs }),
     scaleMs,
     maxDelayMs: findMaxDelay(pilot, { ...profile, scaleMs }, calm.log, observe),
     timersMs: summarizeTimers([...calm.timers, ...isolation.timers]),
@@ -123,6 +124,15 @@ export function measureProfile(pilot: Scenario, faults: FaultChoice = {}, runs =
     events: { ...scaled.events, ...stormy.events },
     diskCalls: { ...scaled.diskCalls, ...stormy.diskCalls },
   };
+}
+
+/** A few elections in a row take less than this many time scales. The pilot's clients alone may pause for 400 ms. */
+const SLOW_START = { scales: 10, ms: 1000 };
+
+function isSlowToStart({ definition }: Scenario, { startupMs }: SystemProfile, scaleMs: number): boolean {
+  return (
+    !traitsOf(definition.spec).prescribesProtocol && startupMs > Math.max(SLOW_START.ms, SLOW_START.scales * scaleMs)
+  );
 }
 
 /**

@@ -25,6 +25,7 @@ import { generateMessageOutage } from './message-outages.js';
 import { createLongestOutage, drawNodeIncident } from './node-incidents.js';
 import type { RunShape } from './run-shape.js';
 import { generateSlowLinks } from './slow-links.js';
+import { originalSeedOf, reduceScenario } from './smaller-runs.js';
 
 interface RunPlan {
   seeds: Partial<Record<RunShape['subject'], (run: RunBasis) => boolean>>;
@@ -107,10 +108,10 @@ export function generateScenario(space: ScenarioSpace, seed: number): Scenario {
 }
 
 export function generateWithIngredients(space: ScenarioSpace, seed: number): GeneratedScenario {
-  const run = drawRunBasis(space, seed);
+  const run = drawRunBasis(space, originalSeedOf(seed));
   let generated: GeneratedScenario | undefined;
   for (const { seeds, generate } of RUN_PLANS) if (seeds[run.profile.shape.subject]?.(run)) generated ??= generate(run);
-  return generated!;
+  return { ...generated!, scenario: reduceScenario(space.pilot, generated!.scenario, seed) };
 }
 
 const isDrawn = ({ seed }: RunBasis, purpose: string, share: number) => createDraws(seed, purpose).chance(share);

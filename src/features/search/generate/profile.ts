@@ -26,6 +26,8 @@ export interface SystemProfile {
   failoverMessages: string[];
   /** The time from the start of the workload to the first successful update. */
   startupMs: number;
+  /** Replaces `startupMs`, which is then 0, if that is many time scales. The workloads wait for service instead of sending requests in vain. */
+  warmUpMs?: number;
   /** How long a typical operation of the slowest kind takes. */
   latencyMs: number;
   /** The steps and the time of one operation without faults. It is missing if no pilot has measured them. */

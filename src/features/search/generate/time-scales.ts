@@ -52,8 +52,14 @@ export function drawStormLength(draw: Draws, scale: number, profile: SystemProfi
  * Returns `limits.patience` for a run of this length, in ms. It allows for many elections in a row, and for a node that has
  * doubled the pause between its retries throughout the run.
  */
-export function choosePatience({ scaleMs, timersMs, shape }: SystemProfile, durationMs: number): number {
+export function choosePatience({ scaleMs, timersMs, warmUpMs = 0, shape }: SystemProfile, durationMs: number): number {
   if (shape.patienceMs !== undefined) return Math.max(shape.patienceMs, 10 * scaleMs);
-  const longest = Math.max(DEFAULT_PATIENCE / 1e6, 40 * scaleMs, 10 * Math.max(...timersMs), 2 * durationMs);
+  const longest = Math.max(
+    DEFAULT_PATIENCE / 1e6,
+    40 * scaleMs,
+    10 * Math.max(...timersMs),
+    2 * durationMs,
+    3 * warmUpMs,
+  );
   return 1000 * Math.ceil(longest / 1000);
 }

@@ -1,5 +1,6 @@
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import { workloadStartTime } from '../../../../checkers/analysis/workload-start.js';
+import { awaitsService } from '../../../history/event.js';
 import type { History } from '../../../history/history.js';
 import { formatScenarioDuration, parseDuration } from '../../../hosts/node-api/duration.js';
 import type { Episode } from '../../../run/faults/fault.js';
@@ -14,9 +15,18 @@ export function readEpisodes(log: History): (Episode & { start: number })[] {
   }));
 }
 
+/** A workload that waits for service has its whole schedule postponed. */
+function readLateStart(log: History): { from: number; start: number }[] {
+  if (!awaitsService(Object(log.header.scenario))) return [];
+  return Array.from(rowsOfKind(log, 'run', 'warmed-up').slice(0, 1), (row) => ({
+    from: 0,
+    start: log.time[row]! - workloadStartTime(log),
+  }));
+}
+
 /** Steps have no episodes, so each fault is postponed by as long as the schedule had stood still before it. */
 export function withActualTimes(faults: readonly ScenarioFields[], log: History): ScenarioFields[] {
-  const episodes = readEpisodes(log);
+  const episodes = [...readLateStart(log), ...readEpisodes(log)];
   function postpone(fields: ScenarioFields, key: string): ScenarioFields {
     const time = parseDuration(fields[key]) ?? 0;
     const { from = 0, start = 0 } = episodes.findLast((episode) => episode.from <= time) ?? {};

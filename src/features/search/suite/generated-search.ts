@@ -54,7 +54,10 @@ function countNodeSeeds(nameOrPath: string, { seeds }: RunRequest): number {
   return BANK_SEARCH_SEEDS[spec.tolerates.crashes ? 'withCrashes' : 'otherwise'];
 }
 
-/** Runs a short generated search, always on the same seeds, so that its result changes only if the node does. */
+/**
+ * Runs a short generated search, always on the same seeds, so that its result changes only if the node does. With `request.for`,
+ * it goes on with further seeds for that long.
+ */
 export async function searchAfterScenarios(
   nameOrPath: string,
   { derived, notRun }: ConformanceSummary,
@@ -65,13 +68,15 @@ export async function searchAfterScenarios(
   const { out, jobs, node, transport, simulator, mix, client, blackBox, config, mutant } = request;
   const wanted = derived ? MEMBER_SEARCH_SEEDS_PER_SEED * derived.seeds : countNodeSeeds(nameOrPath, request);
   const failedSeed = isSelection({ notRun }) ? request.lastFailed?.searchSeed : undefined;
-  const seeds = failedSeed === undefined ? Math.min(MAX_CONFORMANCE_SEARCH_SEEDS, wanted) : 1;
+  const usual =
+    request.for === undefined ? { seeds: Math.min(MAX_CONFORMANCE_SEARCH_SEEDS, wanted) } : { for: request.for };
+  const extent = failedSeed === undefined ? usual : { seeds: 1 };
   const search: RunRequest = {
     ...{ out, jobs, node, transport, simulator, mix, client, blackBox, config, mutant },
     ...{
       sim: true,
       firstSeed: failedSeed ?? 1,
-      seeds,
+      ...extent,
       shrink: false,
       checkers: [],
       flags: searchFlagsOf(nameOrPath, request),

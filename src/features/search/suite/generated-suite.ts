@@ -33,7 +33,8 @@ export function openGeneratedSuite(test: ConformanceTest): Pick<SuiteStages, 'se
   async function addSearch(tested: TestedSuite): Promise<TestedSuite> {
     if (!isSearchDue(tested, test)) return tested;
     const { request, results } = tested;
-    const found = await searchAfterScenarios(nameOrPath, results.summary, request, quietContext, (report, history) =>
+    const timed = request.for === undefined ? request : { ...request, for: test.deadline - performance.now() };
+    const found = await searchAfterScenarios(nameOrPath, results.summary, timed, quietContext, (report, history) =>
       hooks.onSearchFailure?.(report, history),
     );
     search = found;
@@ -86,7 +87,7 @@ function canSearch({ suite, guard }: TestedSuite, { system }: ConformanceTest): 
 function isSearchDue(tested: TestedSuite, test: ConformanceTest): boolean {
   const { request, results } = tested;
   // These options ask to spare this machine.
-  const optionsAgainstSearch = [request.first, request.for, test.hooks.distribute];
+  const optionsAgainstSearch = [request.first, test.hooks.distribute];
   // A rerun that happens to include every scenario is a whole suite.
   const isSelected = request.lastFailed
     ? request.lastFailed.searchSeed !== undefined || !isSelection(results.summary)
@@ -96,7 +97,8 @@ function isSearchDue(tested: TestedSuite, test: ConformanceTest): boolean {
   // A node that passes nothing, such as a skeleton, would only leave a hundred more runs undecided.
   const hasPass = results.runs.some(({ report }) => report.asExpected);
   const hasNoFailure = worstRunCode === EXIT.asExpected || (worstRunCode === EXIT.undecided && hasPass);
-  return canSearch(tested, test) && isWanted && !results.interrupted && hasNoFailure;
+  const hasTime = performance.now() < test.deadline;
+  return canSearch(tested, test) && isWanted && hasTime && !results.interrupted && hasNoFailure;
 }
 
 function describeSmallest(

@@ -89,6 +89,7 @@ const GENERATOR = closedRecord(
       properties: {
         scaleMs: { ...AMOUNT, minimum: 1 },
         startupMs: AMOUNT,
+        warmUpMs: AMOUNT,
         latencyMs: AMOUNT,
         maxDelayMs: AMOUNT,
         timersMs: { type: 'array', maxItems: 100, items: AMOUNT },
