@@ -3,6 +3,7 @@ import { ERROR_CODES } from '../../src/history/error-codes.js';
 import type { History } from '../../src/history/history.js';
 import { ownFieldAt } from '../../src/history/meaning.js';
 import { getOrCreate } from '../../src/support/collections.js';
+import type { ExactNumber } from '../../src/support/exact-numbers.js';
 import { oncePerHistory } from './once-per-history.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_INFO, ENDED_OK } from './operations.js';
 import { clientRepliesOf, isDefiniteErrorReply, type ObservedReply } from './replies.js';
@@ -185,7 +186,7 @@ export function balanceChangeOf(
 /** Formats as `transfer c1-3 (amount 5, account a → b)` or `deposit c1-3 (amount 170)`. */
 export function formatTransferTerms(
   history: History,
-  { operation, tx, account, to, amount }: Omit<TransferTerms, 'change'>,
+  { operation, tx, account, to, amount }: Omit<TransferTerms, 'change' | 'amount'> & { amount: ExactNumber },
   amountField = 'amount',
 ): string {
   return to === ''

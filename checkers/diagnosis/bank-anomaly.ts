@@ -1,6 +1,6 @@
 import type { History } from '../../src/history/history.js';
 import { getOrCreate } from '../../src/support/collections.js';
-import { sum } from '../../src/support/numbers.js';
+import { type ExactNumber, isBelow, isNegative, subtractExact } from '../../src/support/exact-numbers.js';
 import { pluralize } from '../../src/support/pluralize.js';
 import { rowsOfKind, txAt } from '../analysis/event-index.js';
 import { nodeAt } from '../analysis/incarnations.js';
@@ -8,7 +8,7 @@ import { oncePerHistory } from '../analysis/once-per-history.js';
 import { accountSumsOf, acknowledgedBalance, surplusOf } from '../analysis/open-bank/account-sums.js';
 import { type BankCall, limitsOf, openBankOf, type ReadCall, type TransferCall } from '../analysis/open-bank/calls.js';
 import { callStep, formatBalanceList, formatCallResult, formatTransferCall } from '../analysis/open-bank/format.js';
-import { changeBy } from '../analysis/open-bank/legs.js';
+import { balanceAfter, changeBy, reverseChanges } from '../analysis/open-bank/legs.js';
 import { createPrefixSearch } from '../analysis/open-bank/prefixes.js';
 import { findMovements, type Movement, type StepAllowance } from '../analysis/open-bank/subsets.js';
 import { clientRepliesOf, isDefiniteErrorReply } from '../analysis/replies.js';
@@ -71,14 +71,14 @@ export function explainBankAnomaly(history: History): Diagnosis | undefined {
   const mistakes = findLostInFault(anomaly) ?? findSmallestMistake(anomaly) ?? findRepeatsApplied(anomaly);
   if (mistakes === undefined) return explainWithoutCause(history, first);
   const effects = mistakes.flatMap((mistake) => mistake.effects);
-  const expected = read.balances.flatMap(([account, balance]): [string, number][] => {
-    const error = sum(effects.map((effect) => changeBy(effect, account)));
-    return error === 0 ? [] : [[account, balance - error]];
+  const expected = read.balances.flatMap(([account, balance]): [string, ExactNumber][] => {
+    const error = balanceAfter(0, effects, account);
+    return error === 0 ? [] : [[account, subtractExact(balance, error)]];
   });
   const accounts = expected.map(([account]) => account);
   const steps = [...(base ? [callStep(base)] : []), ...mistakes.flatMap((mistake) => mistake.steps)];
   const overdrawn =
-    history.header.config.negativeBalances === true ? [] : expected.filter(([, balance]) => balance < 0);
+    history.header.config.negativeBalances === true ? [] : expected.filter(([, balance]) => isNegative(balance));
   // No correct bank has such a balance, so it cannot be called expected, and a lost transfer is not the whole cause.
   const [finding, cause] =
     overdrawn.length > 0
@@ -110,7 +110,7 @@ function explainWithoutCause(history: History, call: BankCall): Explanation {
   const sums = accountSumsOf(history);
   const expectedFor = (account: string) => acknowledgedBalance(sums, account, call.invoke);
   const wrong = limitsOf(call).filter(
-    ({ account, min, max }) => expectedFor(account) < min || expectedFor(account) > max,
+    ({ account, min, max }) => isBelow(expectedFor(account), min) || isBelow(max, expectedFor(account)),
   );
   const accounts = wrong.map(({ account }) => account);
   const { transfers, noun } = openBankOf(history);
@@ -149,7 +149,7 @@ function findMissingBefore({ history, read, allowance }: Anomaly, event: number)
     ];
     const reversals = maybeMissing.map((one) => ({ ...reverse(one), reverses: one }));
     const balanceOf = (account: string) =>
-      acknowledgedBalance(sums, account, read.invoke) - sum(surelyMissing.map((one) => changeBy(one, account)));
+      subtractExact(acknowledgedBalance(sums, account, read.invoke), balanceAfter(0, surelyMissing, account));
     const chosen = findMovements(limitsOf(read), balanceOf, [...concurrent, ...reversals], allowance);
     if (!Array.isArray(chosen)) continue;
     const alsoMissing = chosen.flatMap((one) => ('reverses' in one ? [one.reverses] : []));
@@ -163,7 +163,7 @@ function overlaps(a: BankCall, b: BankCall): boolean {
 }
 
 function reverse({ legs }: Movement): Movement {
-  return { legs: legs.map(({ account, change }) => ({ account, change: -change })) };
+  return { legs: reverseChanges(legs) };
 }
 
 function formatMissing(missing: readonly TransferCall[]): string {
@@ -235,8 +235,7 @@ function findRepeatsApplied({ history, read, allowance }: Anomaly): Mistake[] | 
   const repeatsOf = ({ tx }: TransferCall) => requests.get(tx)!.slice(1);
   const effects = repeated.flatMap((transfer) => repeatsOf(transfer).map(() => transfer));
   const balanceOf = (account: string) =>
-    acknowledgedBalance(accountSumsOf(history), account, read.invoke) +
-    sum(effects.map((one) => changeBy(one, account)));
+    balanceAfter(acknowledgedBalance(accountSumsOf(history), account, read.invoke), effects, account);
   const concurrent = transfers.filter((one) => overlaps(one, read));
   if (!Array.isArray(findMovements(limitsOf(read), balanceOf, concurrent, allowance))) return undefined;
   const [first] = repeated;
@@ -327,7 +326,7 @@ function wholeTransferMistakes({ history, read }: Anomaly, transfer: TransferCal
 function legMistakes(transfer: TransferCall, all: readonly TransferCall[], isOverwritten: boolean): Mistake[] {
   if (transfer.is !== 'applied' || transfer.requested.length < 2) return [];
   return transfer.requested.flatMap(({ account, change }) => {
-    const leg = change < 0 ? 'debit' : 'credit';
+    const leg = isNegative(change) ? 'debit' : 'credit';
     const effect = reverse({ legs: [{ account, change }] });
     const rival = all.findLast((one) => one !== transfer && overlaps(one, transfer) && changeBy(one, account) !== 0);
     if ((rival !== undefined) !== isOverwritten) return [];

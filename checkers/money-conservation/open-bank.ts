@@ -2,7 +2,16 @@ import { BANK_LEVELS, type BankLevel, declaredLevelOf, hasAccountPerNode } from 
 import type { History } from '../../src/history/history.js';
 import { ownFieldAt, ownNameAt } from '../../src/history/meaning.js';
 import { groupByKey } from '../../src/support/collections.js';
-import { sum } from '../../src/support/numbers.js';
+import {
+  absExact,
+  addExact,
+  isBelow,
+  isNegative,
+  isPositive,
+  negateExact,
+  subtractExact,
+  sumExact,
+} from '../../src/support/exact-numbers.js';
 import { hasEndedUnsettled } from '../analysis/final-reads.js';
 import {
   type AccountSums,
@@ -127,7 +136,7 @@ function createOverdraftTest(history: History, level: BankLevel | undefined): (a
     const undone = openBankOf(history).calls.flatMap((call) =>
       call.is !== 'read' && call.is !== 'applied' && call.kind === 'post' ? call.requested : [],
     );
-    const credited = new Set(undone.filter(({ change }) => change > 0).map(({ account }) => account));
+    const credited = new Set(undone.filter(({ change }) => isPositive(change)).map(({ account }) => account));
     return (account) => credited.has(account);
   }
   // Without one order, replicas may overdraw an account between them.
@@ -140,8 +149,10 @@ function checkFunds(bank: MoneyContext, { requested }: AccountSums, transfer: Tr
   const { accounts, config } = bank.history.header;
   if (config.negativeBalances === true) return;
   for (const { account, needs } of transfer.legs) {
-    const most = needs > 0 ? accounts[account] + requested.sum(account, transfer.end).credits : Infinity;
-    if (most >= needs) continue;
+    const most = isPositive(needs)
+      ? addExact(accounts[account], requested.sum(account, transfer.end).credits)
+      : Infinity;
+    if (!isBelow(most, needs)) continue;
     const summary = `${formatCallResult(transfer)}, but ${account} held at most ${most}.`;
     return bank.violation('overdraft', summary, callStep(transfer));
   }
@@ -163,7 +174,7 @@ function checkReachable(
   if (call.is === 'refused' && debitsOf(call).length === 0) return report('refusal', [], ', but it needs no funds');
   if (call.is === 'read' && !call.isFull) {
     const [[account, balance]] = call.balances;
-    if (balance < 0 && !mayOverdraw(account))
+    if (isNegative(balance) && !mayOverdraw(account))
       return report('negative-balance', [account], '. Negative balances are not allowed');
   }
   const reasons = refuteLimits(call, (limit) => {
@@ -203,13 +214,15 @@ function checkFinalReads(bank: MoneyContext, level: BankLevel | undefined): void
 function blameRefund(history: History, read: ReadCall, summary: string): Diagnosis | undefined {
   const { calls } = openBankOf(history);
   for (const [account, balance] of read.balances) {
-    const error = balance - acknowledgedBalance(accountSumsOf(history), account, read.invoke);
+    const error = subtractExact(balance, acknowledgedBalance(accountSumsOf(history), account, read.invoke));
     const suspects = calls.filter(
       (call): call is TransferCall =>
-        (call.is === 'failed' || call.is === 'refused') && error !== 0 && changeBy(call, account) === -Math.abs(error),
+        (call.is === 'failed' || call.is === 'refused') &&
+        error !== 0 &&
+        changeBy(call, account) === negateExact(absExact(error)),
     );
     if (suspects.length !== 1) continue;
-    const cause = `the debit of ${account} by ${formatTransferCall(suspects[0])} was ${error < 0 ? 'never refunded' : 'refunded twice'}`;
+    const cause = `the debit of ${account} by ${formatTransferCall(suspects[0])} was ${isNegative(error) ? 'never refunded' : 'refunded twice'}`;
     return [nameLikelyCause(summary, cause), callStep(suspects[0]), callStep(read)];
   }
   return undefined;
@@ -229,10 +242,10 @@ function checkFinalTotal(bank: MoneyContext): void {
       'not every account returned a steady balance at the end of the run',
     );
   const balances = byAccount.map(([read]) => read.balances[0]);
-  const total = sum(balances.map(([, balance]) => balance));
+  const total = sumExact(balances.map(([, balance]) => balance));
   const joint = { ...finalReads[0], balances, end: finalReads.at(-1)!.end };
   const [min, max] = currentTotalRange(history, joint);
-  if (total < min || total > max) {
+  if (isBelow(total, min) || isBelow(max, total)) {
     const summary = `the final balances ${formatBalanceList(balances)} add up to ${total}, but the total must be ${formatTotals(min, max)}.`;
     return bank.violation('read-total', summary, callStep(finalReads.at(-1)!));
   }

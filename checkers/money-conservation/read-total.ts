@@ -1,5 +1,15 @@
 import { ownNameAt } from '../../src/history/meaning.js';
-import { sum } from '../../src/support/numbers.js';
+import {
+  absExact,
+  type ExactNumber,
+  isBelow,
+  isExactNumber,
+  isNegative,
+  isPositive,
+  subtractExact,
+  sumExact,
+  toExactNumber,
+} from '../../src/support/exact-numbers.js';
 import { isBalanceMap, isReadOfAll } from '../analysis/open-bank/calls.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
 import { type Explanation, nameLikelyCause, step } from '../core/findings.js';
@@ -10,7 +20,7 @@ interface KnownBank {
   initial: ReadonlyMap<string, number>;
   mayOverdraw(account: string): boolean;
   /** Returns the totals that a read may have, or undefined if it may show parts of transfers. */
-  totalsOf(read: { invoke: number; end: number }): [min: number, max: number] | undefined;
+  totalsOf(read: { invoke: number; end: number }): [min: ExactNumber, max: ExactNumber] | undefined;
 }
 
 /**
@@ -36,8 +46,8 @@ export function checkReadTotals(bank: MoneyContext, known?: KnownBank): void {
   }
   all.sort((a, b) => a.row - b.row);
   const first = all.find(({ balances }) => balances.every(([, balance]) => balance !== null));
-  const stated = known === undefined ? config.totalAmount : sum([...known.initial.values()]);
-  const isKnown = typeof stated === 'number';
+  const stated = known === undefined ? config.totalAmount : sumExact([...known.initial.values()]);
+  const isKnown = isExactNumber(stated);
   const total = isKnown ? stated : (first?.total ?? 0);
   for (const [account] of known?.initial ?? first?.balances ?? []) accounts.add(account);
   for (const read of all) {
@@ -59,8 +69,8 @@ function readOf(
   i: number,
   returned = operations.result(i).balances,
 ) {
-  const balances = Object.entries((returned ?? {}) as Record<string, number | null>);
-  const total = sum(balances.map(([, balance]) => balance ?? 0));
+  const balances = Object.entries((returned ?? {}) as Record<string, ExactNumber | null>);
+  const total = sumExact(balances.map(([, balance]) => toExactNumber(balance)));
   return { invoke: operations.invoke[i], row: operations.end[i], client: operations.client(i), balances, total };
 }
 
@@ -70,7 +80,7 @@ function checkAccounts(
   accounts: ReadonlySet<string>,
   mayOverdraw: KnownBank['mayOverdraw'],
 ) {
-  const checks: [rule: string, why: string, isWrong: (account: string, balance: number | null) => boolean][] = [
+  const checks: [rule: string, why: string, isWrong: (account: string, balance: ExactNumber | null) => boolean][] = [
     ['unknown-account', 'No such account exists.', (account) => !accounts.has(account)],
     ['unknown-account', 'Expected a number.', (_, balance) => balance === null],
     [
@@ -97,8 +107,8 @@ function checkComplete({ violation }: MoneyContext, { row, client, balances }: R
   return false;
 }
 
-function checkOpenTotal(bank: MoneyContext, { client, total, row }: Read, [min, max]: readonly number[]): void {
-  if (total >= min && total <= max) return;
+function checkOpenTotal(bank: MoneyContext, { client, total, row }: Read, [min, max]: readonly ExactNumber[]): void {
+  if (!isBelow(total, min) && !isBelow(max, total)) return;
   bank.violation(
     'read-total',
     `${client} read a total of ${total} across all accounts. With the deposits and withdrawals so far, it must be ${formatTotals(min, max)}.`,
@@ -106,18 +116,18 @@ function checkOpenTotal(bank: MoneyContext, { client, total, row }: Read, [min, 
   );
 }
 
-export function formatTotals(min: number, max: number): string {
+export function formatTotals(min: ExactNumber, max: ExactNumber): string {
   return min === max ? String(min) : `between ${min} and ${max}`;
 }
 
-function checkTotal(bank: MoneyContext, read: Read, total: number, first: Read | undefined): void {
+function checkTotal(bank: MoneyContext, read: Read, total: ExactNumber, first: Read | undefined): void {
   if (read.total === total) return;
-  const difference =
-    read.total > total ? `${read.total - total} more than expected` : `${total - read.total} less than expected`;
+  const surplus = subtractExact(read.total, total);
+  const difference = `${absExact(surplus)} ${isPositive(surplus) ? 'more' : 'less'} than expected`;
   const basis = first === undefined ? 'the configured total' : `the total that ${first.client} read first`;
   const listed = read.balances.map(([account, balance]) => `${account}: ${balance ?? 'nil'}`).join(', ');
   bank.lazyViolation('read-total', () => {
-    const [cause, ...causeSteps] = explainHalfTransfer(bank, read, read.total - total) ?? [];
+    const [cause, ...causeSteps] = explainHalfTransfer(bank, read, surplus) ?? [];
     return [
       nameLikelyCause(
         `${read.client} read a total of ${read.total} across all accounts, ${difference}. The total must be ${total}, ${basis}, so the transactions are not serializable.`,
@@ -133,7 +143,7 @@ function checkTotal(bank: MoneyContext, read: Read, total: number, first: Read |
 const MAX_SUSPECTS = 3;
 
 /** Names the transfers of the missing or surplus amount that overlap the read, unless the error persists. */
-function explainHalfTransfer({ history }: MoneyContext, read: Read, surplus: number): Explanation | undefined {
+function explainHalfTransfer({ history }: MoneyContext, read: Read, surplus: ExactNumber): Explanation | undefined {
   const operations = clientOperationsOf(history);
   const { invoke, end, args, client, ending } = operations;
   const totals = history.header.spec.totals!;
@@ -144,18 +154,18 @@ function explainHalfTransfer({ history }: MoneyContext, read: Read, surplus: num
       end[i] > read.invoke &&
       ending[i] === ENDED_OK &&
       args(i).do === totals.transfer &&
-      args(i).amount === Math.abs(surplus),
+      args(i).amount === absExact(surplus),
   );
   if (suspects.length === 0 || suspects.length > MAX_SUSPECTS) return undefined;
   const lastEnd = Math.max(read.row, ...suspects.map((i) => end[i]));
   const next = all.find(
     (i) => invoke[i] > lastEnd && ending[i] === ENDED_OK && isReadOfAll(history.header.spec, args(i).do),
   );
-  if (next === undefined || readOf(operations, next).total !== read.total - surplus) return undefined;
+  if (next === undefined || readOf(operations, next).total !== subtractExact(read.total, surplus)) return undefined;
   const legOf = (i: number) => `account ${args(i).from} → ${args(i).to}`;
-  const amount = Math.abs(surplus);
+  const amount = absExact(surplus);
   return [
-    `it saw only the ${surplus < 0 ? 'debit' : 'credit'} of a concurrent ${ownNameAt(history, invoke[suspects[0]])} of ${amount} (${suspects.map(legOf).join(', or ')}). A later read has the right total again`,
+    `it saw only the ${isNegative(surplus) ? 'debit' : 'credit'} of a concurrent ${ownNameAt(history, invoke[suspects[0]])} of ${amount} (${suspects.map(legOf).join(', or ')}). A later read has the right total again`,
     ...suspects.map((i) =>
       step(
         `${client(i)} ${history.header.spec.meanings ? 'moves' : 'transfers'} ${amount} (${legOf(i)}) while ${read.client} reads`,

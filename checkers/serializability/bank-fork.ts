@@ -5,6 +5,13 @@
  */
 
 import type { History } from '../../src/history/history.js';
+import {
+  addExact,
+  type ExactNumber,
+  findCommonUnit,
+  isFiniteExact,
+  subtractExact,
+} from '../../src/support/exact-numbers.js';
 import { listReadsOfTransfers, openBankOf, type ReadCall, type TransferCall } from '../analysis/open-bank/calls.js';
 import { callStep, formatCallResult, formatTransferCall } from '../analysis/open-bank/format.js';
 import type { Diagnosis } from '../core/findings.js';
@@ -24,8 +31,6 @@ interface ExplainedRead {
 export function findEarlyFork(history: History): Diagnosis | undefined {
   const bank = openBankOf(history);
   const { initial, transfers } = bank;
-  // Sums of fractions depend on their order.
-  if (!transfers.every(({ legs }) => legs.every(({ change }) => Number.isInteger(change)))) return undefined;
   const horizon = transfers[MAX_TRANSFERS]?.invoke ?? Infinity;
   const reads = listReadsOfTransfers(bank).filter(
     ({ end, balances }) => end < horizon && balances.length === initial.size,
@@ -49,9 +54,15 @@ function listSets(
   transfers: readonly TransferCall[],
 ): number[] {
   const indexes = new Map(balances.map(([account], index) => [account, index]));
-  const gaps = balances.map(([account, balance]) => balance - initial.get(account)!);
+  const exactGaps = balances.map(([account, balance]) => subtractExact(balance, initial.get(account)!));
+  // A million steps must not parse decimals.
+  const amounts = [...exactGaps, ...transfers.flatMap((one) => one.legs.map(({ change }) => change))];
+  if (!amounts.every(isFiniteExact)) return [];
+  const unit = findCommonUnit(amounts);
+  const count = (amount: ExactNumber) => addExact(unit.count(amount), 0);
+  const gaps = exactGaps.map(count);
   const legs = transfers.map((one) =>
-    one.legs.map(({ account, change }) => ({ index: indexes.get(account)!, change })),
+    one.legs.map(({ account, change }) => ({ index: indexes.get(account)!, change: count(change) })),
   );
   let wrong = gaps.filter((gap) => gap !== 0).length;
   const sets = wrong === 0 ? [0] : [];
@@ -60,7 +71,7 @@ function listSets(
     set ^= bit;
     for (const { index, change } of legs[31 - Math.clz32(bit)]) {
       if (gaps[index] !== 0) wrong--;
-      gaps[index] += (set & bit) === 0 ? change : -change;
+      gaps[index] = (set & bit) === 0 ? addExact(gaps[index], change) : subtractExact(gaps[index], change);
       if (gaps[index] !== 0) wrong++;
     }
     if (wrong === 0) sets.push(set);

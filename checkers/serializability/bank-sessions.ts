@@ -9,6 +9,7 @@
 import { HARNESS } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
 import { groupByKey } from '../../src/support/collections.js';
+import { addExact, type ExactNumber } from '../../src/support/exact-numbers.js';
 import { type BankCall, openBankOf, type TransferCall } from '../analysis/open-bank/calls.js';
 import { callStep, formatCallResult } from '../analysis/open-bank/format.js';
 import { isUncovered } from '../analysis/open-bank/legs.js';
@@ -19,7 +20,7 @@ import type { SequentialModel, TimedOp } from '../more/linearizability/search.js
 import { type SearchLimits, searchInTurns } from '../more/linearizability/take-turns.js';
 
 interface State {
-  balances: Record<string, number>;
+  balances: Record<string, ExactNumber>;
   /** For each session, how many of its calls have a place. */
   placed: number[];
 }
@@ -55,7 +56,7 @@ export function findSessionOrder(history: History, limits: SearchLimits): Diagno
       if (op === 'end') return [state];
       if (!mayOverdraw && op.legs.some((leg) => isUncovered(leg, state.balances[leg.account]))) return [];
       const balances = { ...state.balances };
-      for (const { account, change } of op.legs) balances[account] += change;
+      for (const { account, change } of op.legs) balances[account] = addExact(balances[account], change);
       return [advance({ ...state, balances }, op)];
     },
   };

@@ -6,6 +6,7 @@
 
 import { declaredLevelOf } from '../../src/history/bank-consistency.js';
 import type { History } from '../../src/history/history.js';
+import { isNegative } from '../../src/support/exact-numbers.js';
 import { accountSumsOf, findUnreachableBalance, surplusOf, totalRangeAt } from '../analysis/open-bank/account-sums.js';
 import { type BankCall, listReadsOfTransfers, openBankOf, refuteLimits } from '../analysis/open-bank/calls.js';
 import { areStampsConfirmed, bankEvidenceOf } from '../analysis/open-bank/evidence.js';
@@ -109,7 +110,7 @@ function findImpossibleResult(history: History): Diagnosis | undefined {
   const isImpossible = (call: BankCall) =>
     surplusOf(history, call, totalRangeAt(history, history.length)) !== 0 ||
     refuteLimits(call, (limit) =>
-      limit.max < 0 && !mayOverdraw
+      isNegative(limit.max) && !mayOverdraw
         ? 'negative'
         : findUnreachableBalance(accountSumsOf(history), limit, history.length),
     ).length > 0;

@@ -6,6 +6,7 @@ import { createNameInterner } from '../../src/history/json/interner.js';
 import { ownFieldAt } from '../../src/history/meaning.js';
 import type { SnapshotSpec } from '../../src/history/snapshot-spec.js';
 import { traitsOf } from '../../src/history/traits.js';
+import type { ExactNumber } from '../../src/support/exact-numbers.js';
 import { consumptionOf, possibleConsumptionOf } from '../analysis/consumption.js';
 import { nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
 import { memberEvidenceOf } from '../analysis/member-order.js';
@@ -60,7 +61,7 @@ function createNodes(history: History, spec: SnapshotSpec, transit: TransitSpec)
     /** The event at which the node joined. */
     joined: -1,
     /** The balance implied by the node's transfers so far, and how many transfers it has sent or consumed. */
-    balance: accounts[name] ?? Number.NaN,
+    balance: (accounts[name] ?? Number.NaN) as ExactNumber,
     transferCount: 0,
     /** The snapshots that the node has recorded completely, in completion order, and the event that completed each. */
     completed: { snapshots: [] as number[], rows: [] as number[] },
@@ -76,7 +77,7 @@ function createChannel(from: SnapshotNode, to: SnapshotNode) {
     to,
     /** For each transfer: its send event, its amount, and the receiver's event by which it was consumed. */
     sent: [] as number[],
-    amounts: [] as number[],
+    amounts: [] as ExactNumber[],
     consumedAt: [] as number[],
     hasMarkers: false,
     /** All transfers before this index are consumed. */
@@ -105,9 +106,9 @@ export interface SnapshotPart {
   requested?: SnapshotMoment;
   firstMarker?: SnapshotMoment;
   /** Where the node recorded its state. A user's node has done so by its first marker, even if it reports that later. */
-  cut?: SnapshotMoment & { expected: number };
+  cut?: SnapshotMoment & { expected: ExactNumber };
   /** The balance that the node recorded, and the balance that its transfers up to then imply. */
-  record?: SnapshotMoment & { balance: number; expected: number };
+  record?: SnapshotMoment & { balance: ExactNumber; expected: ExactNumber };
   /**
    * How many recordings (the state and each channel) the node has made, and the event of the last one once it has all.
    */
@@ -138,7 +139,7 @@ function createChannelState(channel: SnapshotChannel, from: SnapshotPart, to: Sn
      * empty.
      */
     closed: -1,
-    amount: 0,
+    amount: 0 as ExactNumber,
     isEmpty: false,
   };
 }
@@ -177,8 +178,8 @@ function createSnapshot(
     collected: [] as {
       row: number;
       part: SnapshotPart;
-      balance: number;
-      channels: { from: string; amount: number }[];
+      balance: ExactNumber;
+      channels: { from: string; amount: ExactNumber }[];
     }[],
     /** Replies with no snapshot, or the wrong one, from a node that had completed this snapshot. */
     withheld: [] as {

@@ -6,6 +6,7 @@
 import { declaredLevelOf } from '../../src/history/bank-consistency.js';
 import type { Header } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import { absExact, isPositive } from '../../src/support/exact-numbers.js';
 import { surplusOf } from '../analysis/open-bank/account-sums.js';
 import {
   isOpenBank,
@@ -102,5 +103,5 @@ function describeTear(bank: OpenBank, read: ReadCall): string {
   const surplus = surplusOf(bank.history, read);
   if (surplus === 0 && bank.hasOpenTotal) return 'The accounts never had these balances at the same time';
   if (surplus === 0) return 'The total is right, but the accounts never had these balances at the same time';
-  return `The total is ${Math.abs(surplus)} too ${surplus > 0 ? 'high' : 'low'}, so the read is not a consistent cut`;
+  return `The total is ${absExact(surplus)} too ${isPositive(surplus) ? 'high' : 'low'}, so the read is not a consistent cut`;
 }

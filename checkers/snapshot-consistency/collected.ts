@@ -1,5 +1,6 @@
 import { ERROR_CODES } from '../../src/history/error-codes.js';
-import { firstAbove, sum } from '../../src/support/numbers.js';
+import { isExactNumber, sumExact } from '../../src/support/exact-numbers.js';
+import { firstAbove } from '../../src/support/numbers.js';
 import { isAlive } from '../analysis/incarnations.js';
 import { lastErrorsOf } from '../analysis/last-errors.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../analysis/operations.js';
@@ -19,8 +20,8 @@ export function readCollected(analysis: SnapshotAnalysis): void {
     const { account = history.participants[at[operation]], balance, channels: parts } = result(operation);
     const snapshot = isRefused ? undefined : snapshotNamedAt(analysis, row, fields);
     const part = snapshot?.parts.find(({ node }) => node.name === account);
-    if (part !== undefined && typeof balance === 'number' && Array.isArray(parts)) {
-      const channels = parts.filter((one) => typeof one?.from === 'string' && typeof one?.amount === 'number');
+    if (part !== undefined && isExactNumber(balance) && Array.isArray(parts)) {
+      const channels = parts.filter((one) => typeof one?.from === 'string' && isExactNumber(one?.amount));
       snapshot!.collected.push({ row, part, balance, channels });
       counts.told++;
     }
@@ -145,12 +146,12 @@ export function checkSnapshotTotal({
   const collected = members.flatMap((part) => snapshot.collected.findLast((one) => one.part === part) ?? []);
   if (!isComplete && (collected.length === 0 || collected.length < members.length)) return;
   counts.snapshots++;
-  const initial = sum(members.map(({ node }) => history.header.accounts[node.name] ?? Number.NaN));
+  const initial = sumExact(members.map(({ node }) => history.header.accounts[node.name] ?? Number.NaN));
   if (Number.isNaN(initial)) return findings.unjudged('total', 'unsupported', "a node's initial balance is unknown");
   if (problems.some(({ rule }) => RULES_AFFECTING_TOTAL.includes(rule))) return;
   const total = isComplete
-    ? sum(members.map(({ record }) => record!.balance)) + sum(channelStates.map(({ amount }) => amount))
-    : sum(collected.flatMap(({ balance, channels }) => [balance, ...channels.map(({ amount }) => amount)]));
+    ? sumExact([...members.map(({ record }) => record!.balance), ...channelStates.map(({ amount }) => amount)])
+    : sumExact(collected.flatMap(({ balance, channels }) => [balance, ...channels.map(({ amount }) => amount)]));
   if (total === initial) return;
   const summary = `the states and channels of snapshot ${snapshot.name} add up to ${total}. Expected the initial total, ${initial}.`;
   const proof = isComplete

@@ -1,5 +1,5 @@
 import type { History } from '../../src/history/history.js';
-import { sum } from '../../src/support/numbers.js';
+import { isExactNumber, sumExact } from '../../src/support/exact-numbers.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
 import { isPrintedEvent, memberEvidenceOf, warnStillActive } from '../analysis/member-order.js';
@@ -41,7 +41,7 @@ export function checkMemberSnapshots(history: History, checkSteps: () => Finding
 
 function isPlainChannel(history: History, row: number): boolean {
   const { snapshot, from, amount } = memberEvidenceOf(history)!.events.get(row)!.body!;
-  return snapshot !== undefined && from !== undefined && typeof amount === 'number';
+  return snapshot !== undefined && from !== undefined && isExactNumber(amount);
 }
 
 /** The rules that compare what a node recorded with the order of its messages. */
@@ -67,8 +67,11 @@ function findDoubt({ analysis, snapshot, members, channelStates, isComplete }: S
     return 'the members did not report both "send" and "recv" for their markers and transfers';
   if (!isComplete)
     return warnStillActive(history, runMilestonesOf(history).settled, `snapshot ${snapshot.name} was incomplete`);
-  const total = sum(members.map(({ record }) => record!.balance)) + sum(channelStates.map(({ amount }) => amount));
-  if (total !== sum(members.map(({ node }) => history.header.accounts[node.name]))) return undefined;
+  const total = sumExact([
+    ...members.map(({ record }) => record!.balance),
+    ...channelStates.map(({ amount }) => amount),
+  ]);
+  if (total !== sumExact(members.map(({ node }) => history.header.accounts[node.name]))) return undefined;
   if (!members.some(({ record }) => isPrintedEvent(history, record!.row))) return undefined;
   return `snapshot ${snapshot.name} has the right total, but the printed lines do not show its steps in the required order. Print each line under the lock that guards its action`;
 }

@@ -2,8 +2,9 @@ import { ERROR_CODES } from '../../src/history/error-codes.js';
 import { NODE_KINDS } from '../../src/history/event.js';
 import type { TransitSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
-import { parseIntegerAt } from '../../src/history/json/field-scanner.js';
+import { parseIntegerAt, parseNumberAt } from '../../src/history/json/field-scanner.js';
 import type { SnapshotSpec } from '../../src/history/snapshot-spec.js';
+import { addExact, subtractExact } from '../../src/support/exact-numbers.js';
 import { consumptionOf } from '../analysis/consumption.js';
 import {
   type ChannelState,
@@ -85,11 +86,11 @@ function onSend(analysis: SnapshotAnalysis, row: number): void {
   if (type !== begin && channel === undefined) return;
   if (type === transfer) {
     transferFields.scan(row);
-    const amount = parseIntegerAt(transferFields.bytes(), transferFields.offsets[0]);
+    const amount = parseNumberAt(transferFields.bytes(), transferFields.offsets[0]);
     channel!.amounts.push(amount);
     channel!.consumedAt.push(-1);
     indexOfSend[row] = channel!.sent.push(row) - 1;
-    channel!.from.balance -= amount;
+    channel!.from.balance = subtractExact(channel!.from.balance, amount);
     channel!.from.transferCount++;
     counts.transfers++;
     return;
@@ -183,7 +184,7 @@ function onConsumed(analysis: SnapshotAnalysis, delivery: number, row: number): 
   const type = history.type[sent];
   if (type === begin) snapshots[index].parts[to.at].requested ??= { row, transferCount: to.transferCount };
   else if (type === transfer && consume(channel!, index, row)) {
-    to.balance += channel!.amounts[index];
+    to.balance = addExact(to.balance, channel!.amounts[index]);
     to.transferCount++;
   } else if (type === marker && to.isExact) onMarkerConsumed(analysis, sent, row, channel!);
 }
@@ -226,7 +227,7 @@ function onRecord(analysis: SnapshotAnalysis, row: number): void {
       row,
     });
   }
-  const balance = parseIntegerAt(recorded.bytes(), recorded.offsets[1]);
+  const balance = parseNumberAt(recorded.bytes(), recorded.offsets[1]);
   part.cut ??= placeCut(analysis, snapshot, node, row);
   part.record = { ...part.cut, balance };
   notePart(snapshot, part, row);

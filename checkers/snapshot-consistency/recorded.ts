@@ -1,7 +1,7 @@
 import { parseValueAt } from '../../src/history/json/field-scanner.js';
 import { ownFieldAt } from '../../src/history/meaning.js';
 import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
-import { sum } from '../../src/support/numbers.js';
+import { type ExactNumber, negateExact, subtractExact, sumExact } from '../../src/support/exact-numbers.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
 import { memberEvidenceOf, warnStillActive } from '../analysis/member-order.js';
 import { reportedPostingsOf } from '../analysis/postings.js';
@@ -70,7 +70,7 @@ export function checkRecordedStates(context: SnapshotContext): void {
     const recorded = Number.isNaN(record.balance) ? `no ${field}` : `${field} ${record.balance}`;
     const summary = `${node.name} recorded ${recorded} for snapshot ${snapshot.name}. Expected ${record.expected}, based on its transfers up to then.`;
     reportLazily('state', () => {
-      const { why, steps } = findStateCause(context, part, record.balance - record.expected);
+      const { why, steps } = findStateCause(context, part, subtractExact(record.balance, record.expected));
       return [
         nameLikelyCause(summary, why || undefined),
         ...steps,
@@ -91,13 +91,13 @@ const MAX_CITED_POSTINGS = 20;
 function findStateCause(
   { analysis, snapshot }: SnapshotContext,
   part: SnapshotPart,
-  difference: number,
+  difference: ExactNumber,
 ): { why: string; steps: ViolationStep[] } {
   if (part.record!.balance === analysis.history.header.accounts[part.node.name])
     return { why: 'it recorded its initial balance', steps: [] };
   const unbacked = findUnbackedPostings(analysis, part.node).filter(({ row }) => row < part.record!.row);
   if (unbacked.length > 0) {
-    if (sum(unbacked.map(({ change }) => change)) !== difference) return { why: '', steps: [] };
+    if (sumExact(unbacked.map(({ change }) => change)) !== difference) return { why: '', steps: [] };
     const more = unbacked.length === 1 ? '' : ` (and ${unbacked.length - 1} more like it)`;
     return {
       why: `it ${unbacked[0].summary}${more}`,
@@ -117,7 +117,10 @@ function findStateCause(
       const isBeforeCut = index < cut;
       // At equal distance, prefer a transfer that was left out.
       const distance = isBeforeCut ? cut - 1 - index : index - cut + 0.5;
-      if (distance >= nearest.distance || amounts[index] * (isBeforeCut === (to === part) ? -1 : 1) !== difference)
+      if (
+        distance >= nearest.distance ||
+        amounts[index] !== (isBeforeCut === (to === part) ? negateExact(difference) : difference)
+      )
         continue;
       const transfer = formatChannelTransfer(analysis, channel, index);
       const why = isBeforeCut
@@ -176,7 +179,7 @@ function checkChannelContent(context: SnapshotContext, channelState: ChannelStat
     );
   const order = (index: number) => (consumedAt[index] < 0 ? Number.MAX_SAFE_INTEGER : consumedAt[index]);
   const indices = transfersCrossingCut(analysis, channelState).sort((a, b) => order(a) - order(b) || a - b);
-  const expected = sum(indices.map((index) => amounts[index]));
+  const expected = sumExact(indices.map((index) => amounts[index]));
   const hasAmount = `has ${ownFieldAt(history, channelState.closed, 'amount')} ${amount}. Expected ${expected}`;
   closed.scan(channelState.closed);
   const list = parseValueAt(closed.bytes(), closed.offsets[3]);

@@ -1,7 +1,8 @@
 import type { History } from '../../src/history/history.js';
 import { createMemberNamer } from '../../src/history/member-messages.js';
 import { getOrCreate, groupByKey } from '../../src/support/collections.js';
-import { firstAbove, sum } from '../../src/support/numbers.js';
+import { type ExactNumber, isExactNumber, sumExact, toExactNumber } from '../../src/support/exact-numbers.js';
+import { firstAbove } from '../../src/support/numbers.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { nodeAt } from '../analysis/incarnations.js';
 import type { MemberEvent } from '../analysis/member-events.js';
@@ -23,7 +24,7 @@ export interface ShownPart {
   /** The account, or the two ends of the channel. */
   place: string;
   /** NaN if it cannot be read. */
-  amount: number;
+  amount: ExactNumber;
   /** The amount as it was shown. */
   value: unknown;
 }
@@ -68,17 +69,17 @@ export function readReturnedSnapshots(history: History): ShownSnapshot[] {
 const LIST_KEY = /\bmap(?=\[)|(?<=(?:^|[{[\]])[\s,]*['"]?)(?:\w*\d|[A-Z])['"]?\s*[:=]\s*(?=\[)/g;
 
 /** Returns the money in a number, a list or a map of them, or in the text of a list or of a map of lists. */
-export function addUp(value: unknown): number {
-  if (typeof value === 'number') return value;
+export function addUp(value: unknown): ExactNumber {
+  if (isExactNumber(value)) return value;
   if (typeof value === 'object' && value !== null)
-    return 'amount' in value ? addUp(value.amount) : sum(Object.values(value).map(addUp));
+    return 'amount' in value ? addUp(value.amount) : sumExact(Object.values(value).map(addUp));
   if (typeof value !== 'string') return Number.NaN;
-  return sum(
+  return sumExact(
     value
       .replace(LIST_KEY, ' ')
       .replace(/empty|none|nil|null/i, '')
       .split(/[\s,[\]{}<>()$'"]+/)
-      .map(Number),
+      .map(toExactNumber),
   );
 }
 

@@ -1,5 +1,15 @@
 import type { History } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
+import {
+  addExact,
+  type ExactNumber,
+  isBelow,
+  isNegative,
+  isPositive,
+  negateExact,
+  subtractExact,
+  sumExact,
+} from '../../src/support/exact-numbers.js';
 import { truncateText } from '../../src/support/format-text.js';
 import { sum } from '../../src/support/numbers.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
@@ -12,12 +22,12 @@ import { findUntoleratedFault, NOT_SETTLED } from '../core/preconditions.js';
 import { isSnapshotRequest } from './names.js';
 import type { ShownPart, ShownSnapshot } from './shown-snapshots.js';
 
-const totalOf = (parts: readonly ShownPart[]) => sum(parts.map(({ amount }) => amount));
+const totalOf = (parts: readonly ShownPart[]) => sumExact(parts.map(({ amount }) => amount));
 const rowsOf = (parts: readonly ShownPart[]) => parts.map(({ row }) => row);
 const countChannels = ({ channels }: ShownSnapshot) => new Set(channels.map(({ place }) => place)).size;
 
 /** A line may show one message of a channel, or all of them so far. */
-const CHANNEL_STYLES: ((channels: readonly ShownPart[]) => number)[] = [
+const CHANNEL_STYLES: ((channels: readonly ShownPart[]) => ExactNumber)[] = [
   totalOf,
   (channels) => totalOf([...new Map(channels.map((part) => [part.place, part])).values()]),
 ];
@@ -26,12 +36,12 @@ const CHANNEL_STYLES: ((channels: readonly ShownPart[]) => number)[] = [
 export function checkShownTotals(history: History, snapshots: readonly ShownSnapshot[]): Findings {
   const { nodes, accounts } = history.header;
   const findings = createFindings(history);
-  const initial = sum(nodes.map((node) => accounts[node]));
+  const initial = sumExact(nodes.map((node) => accounts[node]));
   const untolerated = findUntoleratedFault(history);
   const whole = snapshots.filter(({ states }) => states.length === nodes.length);
   const [{ inFlight, wrong }] = CHANNEL_STYLES.map((inFlight) => ({
     inFlight,
-    wrong: whole.filter(({ states, channels }) => totalOf(states) + inFlight(channels) !== initial),
+    wrong: whole.filter(({ states, channels }) => addExact(totalOf(states), inFlight(channels)) !== initial),
   })).sort((a, b) => a.wrong.length - b.wrong.length);
   let checked = whole.length - wrong.length;
 
@@ -39,13 +49,14 @@ export function checkShownTotals(history: History, snapshots: readonly ShownSnap
     const { states, channels, isReturned } = snapshot;
     const { first, last } = spanOf(snapshot);
     const title = states[0]?.name ? `snapshot ${states[0].name}` : `the snapshot of event ${first}`;
-    const total = totalOf(states) + inFlight(channels);
+    const total = addExact(totalOf(states), inFlight(channels));
     const isWhole = states.length === nodes.length;
     const mayGrow =
-      !isReturned && (isWhole ? total < initial && mayStillRecord(history, snapshot) : states.length < nodes.length);
+      !isReturned &&
+      (isWhole ? isBelow(total, initial) && mayStillRecord(history, snapshot) : states.length < nodes.length);
     const unfinished = mayGrow ? whyMayBeUnfinished(history) : undefined;
-    const doubt = findDoubt(history, snapshot, snapshots, total - initial);
-    if (untolerated !== undefined && (untolerated.row < last || total < initial))
+    const doubt = findDoubt(history, snapshot, snapshots, subtractExact(total, initial));
+    if (untolerated !== undefined && (untolerated.row < last || isBelow(total, initial)))
       findings.unjudged('total', 'precondition', untolerated.why);
     else if (
       unfinished !== undefined &&
@@ -58,7 +69,7 @@ export function checkShownTotals(history: History, snapshots: readonly ShownSnap
     else {
       checked++;
       const assumption =
-        isReturned || total > initial
+        isReturned || isBelow(initial, total)
           ? ''
           : ` This assumes that a channel without a "${history.header.spec.snapshots!.channel}" event was recorded as empty.`;
       findings.violation(
@@ -75,7 +86,7 @@ export function checkShownTotals(history: History, snapshots: readonly ShownSnap
       'ambiguous',
       'every snapshot shows the initial balances, although money had moved before',
     );
-  const crossed = whole.flatMap(({ channels }) => channels).filter(({ amount }) => amount > 0).length;
+  const crossed = whole.flatMap(({ channels }) => channels).filter(({ amount }) => isPositive(amount)).length;
   if (checked > 0 && crossed === 0) noteEmptyChannels(findings);
   if (checked > 0)
     findings.qualify('the snapshots were checked by their totals, and not by the order of their markers');
@@ -114,7 +125,7 @@ function mayStillRecord({ time, length }: History, snapshot: ShownSnapshot): boo
 }
 
 /** Explains why a wrong total may be due to how the snapshot was read. The text follows the snapshot's name. */
-function findDoubt(history: History, snapshot: ShownSnapshot, all: readonly ShownSnapshot[], excess: number) {
+function findDoubt(history: History, snapshot: ShownSnapshot, all: readonly ShownSnapshot[], excess: ExactNumber) {
   const { nodes, spec } = history.header;
   const { states, isGuessed, isReturned } = snapshot;
   const isOfNodes = traitsOf(spec).recordsPeerMessages;
@@ -133,8 +144,9 @@ function findDoubt(history: History, snapshot: ShownSnapshot, all: readonly Show
     others.every((other) => other.last < first || other.first > last) &&
     requested <= others.filter((other) => other.last < first).length + 1;
   // Money that is missing from one snapshot may have been counted for another.
-  const initial = sum(nodes.map((node) => history.header.accounts[node]));
-  const cancelsOut = sum(all.map((one) => totalOf([...one.states, ...one.channels]) - initial)) === 0;
+  const initial = sumExact(nodes.map((node) => history.header.accounts[node]));
+  const cancelsOut =
+    sumExact(all.map((one) => subtractExact(totalOf([...one.states, ...one.channels]), initial))) === 0;
   if (isGuessed && (cancelsOut || (!isAlone && all.some((one) => one.states.length !== nodes.length))))
     return isOfNodes
       ? 'has a wrong total, but its events may belong to another snapshot. Give each a field "snapshot" that distinguishes them'
@@ -142,16 +154,17 @@ function findDoubt(history: History, snapshot: ShownSnapshot, all: readonly Show
   const showsEmptyChannels = all.some(({ channels }) => channels.some(({ amount }) => amount === 0));
   if (
     !isOfNodes &&
-    excess < 0 &&
+    isNegative(excess) &&
     showsEmptyChannels &&
     all.some((other) => countChannels(other) === nodes.length * (nodes.length - 1)) &&
     countChannels(snapshot) < nodes.length * (nodes.length - 1)
   )
-    return `lacks ${-excess}, but unlike others it has no line for some channels. They were never closed, or the pattern misses their lines`;
-  const missed = excess < 0 && !isReturned && !isOfNodes ? findNearMiss(history, spec.snapshots!.channel!) : undefined;
+    return `lacks ${negateExact(excess)}, but unlike others it has no line for some channels. They were never closed, or the pattern misses their lines`;
+  const missed =
+    isNegative(excess) && !isReturned && !isOfNodes ? findNearMiss(history, spec.snapshots!.channel!) : undefined;
   return (
     missed &&
-    `lacks ${-excess}, but the pattern for its channels never matched. Let it match "${missed}", if that line shows one`
+    `lacks ${negateExact(excess)}, but the pattern for its channels never matched. Let it match "${missed}", if that line shows one`
   );
 }
 
@@ -167,6 +180,8 @@ function showsOnlyInitialState(history: History, snapshots: readonly ShownSnapsh
     .map((i) => args(i));
   return nodes.some(
     (node) =>
-      sum(earlier.map(({ at, to, amount }) => Number(amount) * (Number(to === node) - Number(at === node)))) > 0,
+      Number(
+        sumExact(earlier.map(({ at, to, amount }) => Number(amount) * (Number(to === node) - Number(at === node)))),
+      ) > 0,
   );
 }

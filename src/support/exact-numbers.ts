@@ -114,6 +114,17 @@ export function parseExactNumber(text: string): ExactNumber {
   return isShort && isSameDecimal(decimal, parseDecimal(double.toPrecision(17))) ? double : fromDecimal(decimal);
 }
 
+/** A reviver for `JSON.parse`. */
+export function reviveExactNumber(_key: string, value: unknown, context?: { source?: string }): unknown {
+  return typeof value === 'number' ? parseExactNumber(context!.source!) : value;
+}
+
+/** Like `Number`, but rounds neither a number nor the text of one. */
+export function toExactNumber(value: unknown): ExactNumber {
+  if (isExactNumber(value)) return value;
+  return typeof value === 'string' && /^-?\d+(\.\d+)?$/.test(value) ? parseExactNumber(value) : Number(value);
+}
+
 export const isFiniteExact = (value: ExactNumber): boolean => typeof value !== 'number' || Number.isFinite(value);
 
 export function addExact(a: ExactNumber, b: ExactNumber): ExactNumber {
@@ -153,6 +164,13 @@ export const isNegative = (value: ExactNumber): boolean => isBelow(value, 0);
 export const minExact = (a: ExactNumber, b: ExactNumber): ExactNumber => (isBelow(b, a) ? b : a);
 export const maxExact = (a: ExactNumber, b: ExactNumber): ExactNumber => (isBelow(a, b) ? b : a);
 export const absExact = (value: ExactNumber): ExactNumber => (isNegative(value) ? negateExact(value) : value);
+
+/** Whether doubles can add and subtract these values, each up to twice, without rounding. */
+export function areSmallIntegers(values: readonly ExactNumber[]): boolean {
+  let magnitude = 0;
+  for (const value of values) magnitude += Number.isInteger(value) ? Math.abs(value as number) : Infinity;
+  return Number.isSafeInteger(2 * magnitude);
+}
 
 /** An amount in terms of which others are integers, so that a search can use plain arithmetic. */
 export interface CommonUnit {

@@ -1,4 +1,5 @@
 import { containerKindOf } from './data-digest.js';
+import { isJsonContainer } from './exact-numbers.js';
 
 /**
  * Returns a text that is the same for two values exactly when they hold the same data. Unlike JSON, it distinguishes
@@ -9,7 +10,7 @@ export function fingerprintOf(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value === 'bigint') return `${value}n`;
   if (typeof value === 'function' || typeof value === 'symbol') throw new TypeError(`it contains a ${typeof value}`);
-  if (typeof value !== 'object' || value === null) return String(value);
+  if (!isJsonContainer(value)) return String(value);
   if (Array.isArray(value)) return `[${value.map(fingerprintOf).join(', ')}]`;
   const kind = containerKindOf(value);
   if (kind !== 'Object') return `${kind} ${fingerprintOf([...(value as Iterable<unknown>)])}`;

@@ -9,6 +9,7 @@
  */
 
 import { getOrCreate } from './collections.js';
+import { reviveExactNumber } from './exact-numbers.js';
 import { currentMasker, listSecrets, quoteForRegExp, type Secret, WORD_OR_NUMBER } from './redact.js';
 
 export const PLACEHOLDER_START = '<masked ';
@@ -157,7 +158,7 @@ function findSpelling(whole: string, { text, label, before, after }: Spelling) {
 export function withPlaceholders<Value>(document: Value): Value {
   const lines = Buffer.from(JSON.stringify(document));
   const masked = createPlaceholderWriter().maskJson(lines);
-  return masked.equals(lines) ? document : JSON.parse(masked.toString());
+  return masked.equals(lines) ? document : JSON.parse(masked.toString(), reviveExactNumber);
 }
 
 const PLACEHOLDER = new RegExp(`${ESCAPED_START}|${PLACEHOLDER_START}([\\w ]+)>`, 'g');

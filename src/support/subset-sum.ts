@@ -1,3 +1,4 @@
+import { addExact, areSmallIntegers, type ExactNumber, findCommonUnit, isFiniteExact } from './exact-numbers.js';
 import { sum as sumOf } from './numbers.js';
 
 /** Limits for listing all sums. */
@@ -12,7 +13,16 @@ const MAX_TABLE_BITS = 2 ** 25;
 const LAST_DIGITS = 1000;
 
 /** Whether some subset of `numbers` adds up to `sum`. Returns undefined if the search exceeds its limits. */
-export function hasSubsetSum(sum: number, numbers: readonly number[]): boolean | undefined {
+export function hasSubsetSum(sum: ExactNumber, numbers: readonly ExactNumber[]): boolean | undefined {
+  if (areSmallIntegers([sum, ...numbers])) return hasIntegerSum(sum as number, numbers as number[]);
+  if (![sum, ...numbers].every(isFiniteExact)) return undefined;
+  const { count } = findCommonUnit([sum, ...numbers]);
+  const [target, ...counts] = [sum, ...numbers].map((one) => Number(count(one)));
+  if (areSmallIntegers([target, ...counts])) return hasIntegerSum(target, counts);
+  return numbers.length > MAX_NUMBERS ? undefined : collectSums(numbers, MAX_SUMS)?.has(sum);
+}
+
+function hasIntegerSum(sum: number, numbers: readonly number[]): boolean | undefined {
   let min = 0;
   let max = 0;
   for (const number of numbers) {
@@ -20,7 +30,7 @@ export function hasSubsetSum(sum: number, numbers: readonly number[]): boolean |
     else max += number;
   }
   if (sum < min || sum > max) return false;
-  if (numbers.length > FEW_NUMBERS && [sum, max - min].every(Number.isSafeInteger) && numbers.every(Number.isInteger)) {
+  if (numbers.length > FEW_NUMBERS) {
     // From either extreme, each choice moves the sum towards the other by the size of a number.
     const answer = canReach(Math.min(sum - min, max - sum), numbers.map(Math.abs));
     if (answer !== undefined) return answer;
@@ -31,13 +41,13 @@ export function hasSubsetSum(sum: number, numbers: readonly number[]): boolean |
 /** Returns the sums of all subsets of `numbers` in ascending order, or undefined if there are more than `maxSums`. */
 export function subsetSums(numbers: readonly number[], maxSums: number): number[] | undefined {
   const sums = collectSums(numbers, maxSums);
-  return sums && [...sums].sort((a, b) => a - b);
+  return sums && [...sums].map(Number).sort((a, b) => a - b);
 }
 
-function collectSums(numbers: readonly number[], maxSums: number): Set<number> | undefined {
-  const sums = new Set([0]);
+function collectSums(numbers: readonly ExactNumber[], maxSums: number): Set<ExactNumber> | undefined {
+  const sums = new Set<ExactNumber>([0]);
   for (const number of numbers) {
-    for (const other of [...sums]) sums.add(other + number);
+    for (const other of [...sums]) sums.add(addExact(other, number));
     if (sums.size > maxSums) return undefined;
   }
   return sums;

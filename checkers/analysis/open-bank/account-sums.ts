@@ -1,6 +1,17 @@
 import { declaredLevelOf } from '../../../src/history/bank-consistency.js';
 import type { History } from '../../../src/history/history.js';
 import { getOrCreate } from '../../../src/support/collections.js';
+import {
+  addExact,
+  type ExactNumber,
+  isBelow,
+  isNegative,
+  isPositive,
+  maxExact,
+  minExact,
+  subtractExact,
+  sumExact,
+} from '../../../src/support/exact-numbers.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 import { hasSubsetSum } from '../../../src/support/subset-sum.js';
 import { oncePerHistory } from '../once-per-history.js';
@@ -10,14 +21,15 @@ import { changeBy, mergeLegs, totalChangeBy } from './legs.js';
 /** The total effect of some transfers on one account. */
 export interface AccountSum {
   count: number;
-  credits: number;
-  debits: number;
+  credits: ExactNumber;
+  debits: ExactNumber;
 }
 
 export const EMPTY_SUM: AccountSum = { count: 0, credits: 0, debits: 0 };
 
-export function addToSum({ count, credits, debits }: AccountSum, change: number): AccountSum {
-  return { count: count + 1, credits: credits + Math.max(0, change), debits: debits + Math.max(0, -change) };
+export function addToSum({ count, credits, debits }: AccountSum, change: ExactNumber): AccountSum {
+  if (isNegative(change)) return { count: count + 1, credits, debits: subtractExact(debits, change) };
+  return { count: count + 1, credits: addExact(credits, change), debits };
 }
 
 /** The total is summed like an account, which deposits and withdrawals change. */
@@ -30,7 +42,7 @@ function indexByAccount(transfers: readonly TransferCall[], time: 'invoke' | 'en
   const accounts = new Map<Subject, { times: number[]; sums: AccountSum[]; transfers: TransferCall[] }>();
   const entryOf = (account: Subject) =>
     getOrCreate(accounts, account, () => ({ times: [], sums: [EMPTY_SUM], transfers: [] }));
-  function add(transfer: TransferCall, account: Subject, change: number): void {
+  function add(transfer: TransferCall, account: Subject, change: ExactNumber): void {
     if (change === 0) return;
     const entry = entryOf(account);
     entry.times.push(transfer[time]);
@@ -71,35 +83,42 @@ export function accountSumsOf(history: History): AccountSums {
 }
 
 /** Returns the lowest and the highest total that the deposits and withdrawals requested before an event allow. */
-export function totalRangeAt(history: History, event: number): [min: number, max: number] {
+export function totalRangeAt(history: History, event: number): [min: ExactNumber, max: ExactNumber] {
   const { credits, debits } = wholeSumsOf(history).requested.sum(TOTAL, event);
-  return [initialTotalOf(history) - debits, initialTotalOf(history) + credits];
+  return [subtractExact(initialTotalOf(history), debits), addExact(initialTotalOf(history), credits)];
 }
 
 /** The same for a read that must reflect everything that was acknowledged before it began. */
 export function currentTotalRange(
   history: History,
   { invoke, end }: Pick<BankCall, 'invoke' | 'end'>,
-): [number, number] {
+): [ExactNumber, ExactNumber] {
   const [min, max] = totalRangeAt(history, end);
   const { credits, debits } = wholeSumsOf(history).acknowledged.sum(TOTAL, invoke);
-  return [min + credits, max - debits];
+  return [addExact(min, credits), subtractExact(max, debits)];
 }
 
-const initialTotalOf = oncePerHistory(({ header }) => Object.values(header.accounts).reduce((a, b) => a + b, 0));
+const initialTotalOf = oncePerHistory(({ header }) => sumExact(Object.values(header.accounts)));
 
 /** Returns by how much the total of a read of every account is above the range, or below it. It is 0 for any other call. */
-export function surplusOf(history: History, call: BankCall, [min, max] = totalRangeAt(history, call.end)): number {
+export function surplusOf(history: History, call: BankCall, [min, max] = totalRangeAt(history, call.end)): ExactNumber {
   if (call.is !== 'read' || call.balances.length < openBankOf(history).initial.size) return 0;
-  const total = call.balances.reduce((sum, [, balance]) => sum + balance, 0);
-  return total - Math.min(max, Math.max(min, total));
+  const total = call.balances.reduce<ExactNumber>((sum, [, balance]) => addExact(sum, balance), 0);
+  return subtractExact(total, minExact(max, maxExact(min, total)));
 }
 
 /** Returns the initial balance plus the transfers that were acknowledged before an event. */
-export function acknowledgedBalance({ history, acknowledged }: AccountSums, account: string, event: number): number {
+export function acknowledgedBalance(
+  { history, acknowledged }: AccountSums,
+  account: string,
+  event: number,
+): ExactNumber {
   const { credits, debits } = acknowledged.sum(account, event);
-  return history.header.accounts[account] + credits - debits;
+  return balanceWith(history.header.accounts[account], credits, debits);
 }
+
+const balanceWith = (initial: number, credits: ExactNumber, debits: ExactNumber) =>
+  addExact(initial, subtractExact(credits, debits));
 
 /** The transfers that a balance must include. */
 export interface RequiredTransfers {
@@ -126,17 +145,18 @@ export function findUnreachableBalance(
 ): string | undefined {
   const all = requested.sum(account, event);
   const initial = history.header.accounts[account];
-  const lowest = initial + required.sum.credits - all.debits;
-  const highest = initial + all.credits - required.sum.debits;
-  if (max < lowest || min > highest) return lowest === highest ? String(lowest) : `between ${lowest} and ${highest}`;
+  const lowest = balanceWith(initial, required.sum.credits, all.debits);
+  const highest = balanceWith(initial, all.credits, required.sum.debits);
+  if (isBelow(max, lowest) || isBelow(highest, min))
+    return lowest === highest ? String(lowest) : `between ${lowest} and ${highest}`;
   const optional = all.count - required.sum.count;
   if (min !== max || optional === 0 || optional > MAX_EXACT_TRANSFERS) return undefined;
   if (all.count > MAX_SCANNED_TRANSFERS) return undefined;
   const others = requested.list(account, event).filter((transfer) => !required.has(transfer));
   const changes = others.map((transfer) => changeBy(transfer, account));
-  const base = initial + required.sum.credits - required.sum.debits;
-  if (hasSubsetSum(min - base, changes) !== false) return undefined;
-  if (changes.length === 1) return `either ${base} or ${base + changes[0]}`;
-  const signed = changes.map((change) => (change > 0 ? `+${change}` : change));
+  const base = balanceWith(initial, required.sum.credits, required.sum.debits);
+  if (hasSubsetSum(subtractExact(min, base), changes) !== false) return undefined;
+  if (changes.length === 1) return `either ${base} or ${addExact(base, changes[0])}`;
+  const signed = changes.map((change) => (isPositive(change) ? `+${change}` : change));
   return `${base}, changed by any subset of (${signed.join(', ')})`;
 }

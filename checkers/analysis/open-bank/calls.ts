@@ -3,6 +3,18 @@ import type { History } from '../../../src/history/history.js';
 import { ownFieldAt, ownNameAt } from '../../../src/history/meaning.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
+import {
+  type ExactNumber,
+  findCommonUnit,
+  isExactInteger,
+  isExactNumber,
+  isFiniteExact,
+  isNegative,
+  isPositive,
+  negateExact,
+  subtractExact,
+  toExactNumber,
+} from '../../../src/support/exact-numbers.js';
 import { askedMembersOf } from '../asked-members.js';
 import { rowsOfKind } from '../event-index.js';
 import { finalReadsOf } from '../final-reads.js';
@@ -51,12 +63,14 @@ export interface TransferCall extends Call {
   requested: readonly LegChange[];
   /** The event at which the client stopped waiting, or -1. */
   timeout: number;
+  /** The bank's `unit`. */
+  unit: ExactNumber;
 }
 
 export interface ReadCall extends Call {
   is: 'read';
   /** Only accounts that exist. */
-  balances: readonly (readonly [account: string, balance: number])[];
+  balances: readonly (readonly [account: string, balance: ExactNumber])[];
   /** Whether all accounts were requested. */
   isFull: boolean;
 }
@@ -73,6 +87,8 @@ export interface OpenBank {
   transfers: readonly TransferCall[];
   /** Reads and refusals, which show something about the balances. */
   observations: readonly BankCall[];
+  /** Every balance that the bank can have is a multiple of this, and so is every amount. */
+  unit: ExactNumber;
   /** Whether some of them change the total. */
   hasOpenTotal: boolean;
   /** Applied transfers with an unknown account, an amount that is not positive, or legs that do not add up to zero. */
@@ -95,6 +111,7 @@ interface UnreadableResult {
 export const openBankOf = oncePerHistory((history): OpenBank => {
   const initial = new Map(Object.entries(history.header.accounts));
   const { requests, unreadable } = collectCalls(history, initial);
+  const unit = assignUnit(requests);
   const all = mergeAttempts(requests);
   const isValid = (call: BankCall) => call.is === 'read' || (isExecutable(call, initial) && !isUnbalanced(call));
   // An unbalanced post has a clear effect, so the reads that show it need not be blamed too.
@@ -108,6 +125,7 @@ export const openBankOf = oncePerHistory((history): OpenBank => {
     calls,
     transfers,
     unreadable,
+    unit,
     noun: all.every((call) => call.is === 'read' || call.name === 'transfer') ? 'transfer' : 'transaction',
     hasOpenTotal: transfers.some((transfer) => totalChangeBy(transfer) !== 0),
     observations: calls.filter(({ is }) => is === 'read' || is === 'refused'),
@@ -116,12 +134,21 @@ export const openBankOf = oncePerHistory((history): OpenBank => {
   };
 });
 
+function assignUnit(calls: readonly BankCall[]): ExactNumber {
+  const updates = calls.filter((call) => call.is !== 'read');
+  if (updates.every(({ requested }) => requested.every(({ change }) => isExactInteger(change)))) return 1;
+  // The initial balances are integers.
+  const { size } = findCommonUnit([1, ...updates.flatMap(({ requested }) => requested.map(({ change }) => change))]);
+  for (const update of updates) update.unit = size;
+  return size;
+}
+
 const hasEffect = (call: BankCall): call is TransferCall => call.is === 'applied' || call.is === 'in-doubt';
 
 function isExecutable({ kind, requested }: TransferCall, accounts: ReadonlyMap<string, number>): boolean {
   if (requested.length === 0) return false;
-  for (const { account, change } of requested) if (!accounts.has(account) || !Number.isFinite(change)) return false;
-  return kind === 'post' || (kind === 'deposit' ? requested[0].change > 0 : requested[0].change < 0);
+  for (const { account, change } of requested) if (!accounts.has(account) || !isFiniteExact(change)) return false;
+  return kind === 'post' || (kind === 'deposit' ? isPositive(requested[0].change) : isNegative(requested[0].change));
 }
 
 export function isUnbalanced(call: TransferCall): boolean {
@@ -147,24 +174,29 @@ function parseLegs(
   args: Record<string, unknown>,
   own: string,
 ): Pick<TransferCall, 'legs' | 'requested'> {
-  const amount = Number(args.amount);
+  const amount = toExactNumber(args.amount);
   if (kind === 'transfer') {
     const from = String(args.from ?? own);
     const to = String(args.to);
     const legs = transferLegs(from, to, amount);
-    return { legs, requested: from === to ? [-amount, amount].map((change) => ({ account: from, change })) : legs };
+    return {
+      legs,
+      requested: from === to ? [negateExact(amount), amount].map((change) => ({ account: from, change })) : legs,
+    };
   }
   const listed: Record<string, unknown>[] = Array.isArray(args.legs) ? args.legs : [];
   const requested =
     kind === 'post'
-      ? listed.map((leg) => ({ account: String(leg?.account), change: Number(leg?.change) }))
-      : [{ account: String(args.account ?? own), change: kind === 'deposit' ? amount : -amount }];
+      ? listed.map((leg) => ({ account: String(leg?.account), change: toExactNumber(leg?.change) }))
+      : [{ account: String(args.account ?? own), change: kind === 'deposit' ? amount : negateExact(amount) }];
   return { legs: mergeLegs(requested), requested };
 }
 
 /** Returns the accounts whose versions place an update: those that it writes, or for a refusal those that it reads. */
 export function stampedAccountsOf(legs: readonly Leg[], isRefused = false): string[] {
-  return legs.filter(({ change, needs }) => needs > 0 || (change !== 0 && !isRefused)).map(({ account }) => account);
+  return legs
+    .filter(({ change, needs }) => isPositive(needs) || (change !== 0 && !isRefused))
+    .map(({ account }) => account);
 }
 
 function collectCalls(history: History, accounts: ReadonlyMap<string, number>) {
@@ -215,10 +247,11 @@ function collectCalls(history: History, accounts: ReadonlyMap<string, number>) {
         invoke,
         end: outcome.end,
         timeout: end,
+        unit: 1,
         stamps,
       });
     } else if (ending === ENDED_OK && (isFull || account !== undefined)) {
-      const isReadable = isFull ? isBalanceMap(result.balances) : typeof result.balance === 'number';
+      const isReadable = isFull ? isBalanceMap(result.balances) : isExactNumber(result.balance);
       const isDeclined = result.ok === false || Number(result.status) >= 400;
       if (!isReadable && !isDeclined && (isFull || (args.do === 'balance' && accounts.has(String(account)))))
         unreadable.push({ invoke, end, field: isFull ? 'balances' : 'balance' });
@@ -227,7 +260,7 @@ function collectCalls(history: History, accounts: ReadonlyMap<string, number>) {
         ? Object.entries(result.balances ?? {})
         : [[String(account), result.balance]];
       const balances = returned.filter(
-        (entry): entry is [string, number] => accounts.has(entry[0]) && typeof entry[1] === 'number',
+        (entry): entry is [string, ExactNumber] => accounts.has(entry[0]) && isExactNumber(entry[1]),
       );
       const names = balances.map(([name]) => name);
       if (names.length > 0)
@@ -252,7 +285,7 @@ function collectCalls(history: History, accounts: ReadonlyMap<string, number>) {
 /** A null is readable: it says that the account has no balance. */
 export function isBalanceMap(value: unknown): boolean {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
-  return Object.values(value).every((balance) => balance === null || typeof balance === 'number');
+  return Object.values(value).every((balance) => balance === null || isExactNumber(balance));
 }
 
 const DEFAULT_FIELDS: OwnFields = { amount: 'amount', position: 'position' };
@@ -333,14 +366,18 @@ function mergeAttempts(calls: BankCall[]): BankCall[] {
 
 export interface BalanceLimit {
   account: string;
-  min: number;
-  max: number;
+  min: ExactNumber;
+  max: ExactNumber;
 }
 
 /** A read meets all its limits, one for each balance. A refusal meets at least one: some account lacked the funds. */
 export function limitsOf(call: BankCall): BalanceLimit[] {
   if (call.is === 'read') return call.balances.map(([account, balance]) => ({ account, min: balance, max: balance }));
-  const limits = debitsOf(call).map(({ account, needs }) => ({ account, min: -Infinity, max: needs - 1 }));
+  const limits = debitsOf(call).map(({ account, needs }) => ({
+    account,
+    min: -Infinity,
+    max: subtractExact(needs, call.unit),
+  }));
   // No balance justifies the refusal of a deposit.
   return limits.length > 0 ? limits : [{ account: call.legs[0].account, min: -Infinity, max: -Infinity }];
 }

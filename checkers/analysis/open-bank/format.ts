@@ -1,3 +1,4 @@
+import type { ExactNumber } from '../../../src/support/exact-numbers.js';
 import { step } from '../../core/findings.js';
 import type { ViolationStep } from '../../core/verdict.js';
 import type { BankCall, TransferCall } from './calls.js';
@@ -6,7 +7,7 @@ import { formatStamps } from './stamps.js';
 
 const MAX_BALANCES_SHOWN = 8;
 
-export function formatBalanceList(balances: readonly (readonly [string, number])[]): string {
+export function formatBalanceList(balances: readonly (readonly [string, ExactNumber])[]): string {
   const shown = balances.slice(0, MAX_BALANCES_SHOWN).map(([account, balance]) => `${account}=${balance}`);
   return `${shown.join(', ')}${balances.length > MAX_BALANCES_SHOWN ? ', ...' : ''}`;
 }

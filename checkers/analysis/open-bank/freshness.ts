@@ -8,7 +8,7 @@ import { type AccountSum, accountSumsOf, addToSum, EMPTY_SUM, findUnreachableBal
 import { type BankCall, limitsOf, openBankOf, refuteLimits, type TransferCall } from './calls.js';
 import { areStampsConfirmed } from './evidence.js';
 import { callStep, formatCallResult, formatTransferCall } from './format.js';
-import { changeBy } from './legs.js';
+import { balanceAfter, changeBy } from './legs.js';
 import { claimsOneOrder, mayHaveOneOrder, suggestsOneOrder } from './one-order.js';
 import { createPrefixSearch, matchAnyPrefix, type PrefixFloor, TOO_MANY_DOUBTS } from './prefixes.js';
 import { type Counter, formatStamps } from './stamps.js';
@@ -191,8 +191,7 @@ function createOmissionSearch(history: History) {
     if (call.is !== 'read' || call.end > horizon || declaredLevelOf(history.header) !== undefined) return undefined;
     const requested = transfers.filter(({ invoke }) => invoke < call.end);
     function findSetWith(included: readonly TransferCall[]) {
-      const balanceOf = (account: string) =>
-        included.reduce((sum, transfer) => sum + changeBy(transfer, account), initial.get(account)!);
+      const balanceOf = (account: string) => balanceAfter(initial.get(account)!, included, account);
       const optional = requested.filter((transfer) => !included.includes(transfer));
       return findMovements(limitsOf(call), balanceOf, optional, allowance);
     }

@@ -2,7 +2,7 @@ import type { History } from '../../../src/history/history.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 import { accountSumsOf, acknowledgedBalance } from './account-sums.js';
 import { type BalanceLimit, type BankCall, limitsOf, openBankOf, type TransferCall } from './calls.js';
-import { changeBy } from './legs.js';
+import { balanceAfter } from './legs.js';
 import { findMovements } from './subsets.js';
 
 /** What a prefix must contain. */
@@ -51,8 +51,7 @@ export function createPrefixSearch(history: History) {
     const open = [...overlapping[cut], ...doubts.slice(0, firstAbove(doubtInvokes, time))];
     const isIncluded = (transfer: TransferCall) => transfer === last || floor.isRequired(transfer);
     const included = open.filter(isIncluded);
-    const balanceOf = (account: string) =>
-      included.reduce((sum, transfer) => sum + changeBy(transfer, account), acknowledgedBalance(sums, account, time));
+    const balanceOf = (account: string) => balanceAfter(acknowledgedBalance(sums, account, time), included, account);
     const optional = open.filter((transfer) => !isIncluded(transfer));
     if (call.is === 'read') return findMovements(limits, balanceOf, optional, allowance);
     const matches = limits.map((limit) => findMovements([limit], balanceOf, optional, allowance));

@@ -1,5 +1,6 @@
 import TinyQueue from 'tinyqueue';
 import { getOrCreate } from '../../../src/support/collections.js';
+import { addExact, type ExactNumber } from '../../../src/support/exact-numbers.js';
 import type { Explanation } from '../../core/findings.js';
 import { type BankCall, limitsOf } from './calls.js';
 import { callStep, formatCallResult, formatTransferCall } from './format.js';
@@ -124,7 +125,7 @@ export function replayCalls(
   initial: ReadonlyMap<string, number>,
   allowsOverdraft: boolean,
 ) {
-  const balances = new Map(initial);
+  const balances = new Map<string, ExactNumber>(initial);
   const lastTransfers = new Map<string, BankCall>();
   function findContradiction(call: BankCall): string | undefined {
     if (call.is === 'read') return call.balances.find(([name, value]) => balances.get(name) !== value)?.[0];
@@ -138,7 +139,7 @@ export function replayCalls(
       return { call, account, balance: balances.get(account)!, lastTransfer: lastTransfers.get(account) };
     if (call.is === 'read' || !isWrite(call)) continue;
     for (const leg of call.legs) {
-      balances.set(leg.account, balances.get(leg.account)! + leg.change);
+      balances.set(leg.account, addExact(balances.get(leg.account)!, leg.change));
       lastTransfers.set(leg.account, call);
     }
   }

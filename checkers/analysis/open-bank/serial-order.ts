@@ -5,12 +5,13 @@
 
 import type { History } from '../../../src/history/history.js';
 import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
+import { addExact, type ExactNumber, minExact } from '../../../src/support/exact-numbers.js';
 import { rowsOfKind, txAt } from '../event-index.js';
 import { oncePerHistory } from '../once-per-history.js';
 import { lastRepliesOf } from '../replies.js';
 import { type BankCall, openBankOf, type ReadCall, type TransferCall } from './calls.js';
 import { finalBankStateOf } from './final-state.js';
-import { isUncovered } from './legs.js';
+import { createAmountHash, isUncovered } from './legs.js';
 
 /** Returns an order of the transfers that explains every result, if one of the guesses does. */
 export const guessSerialOrder = oncePerHistory((history): TransferCall[] | undefined => {
@@ -50,18 +51,19 @@ function listTimings(history: History): ((transfer: TransferCall) => number)[] {
 
 /** A read or a refusal may come after any prefix of the order. */
 function explainsResults(history: History, order: readonly TransferCall[], finalReads: readonly ReadCall[]): boolean {
-  const { initial, observations } = openBankOf(history);
+  const { initial, observations, unit } = openBankOf(history);
   const mayOverdraw = history.header.config.negativeBalances === true;
-  const balances = new Map(initial);
+  const balances = new Map<string, ExactNumber>(initial);
   const shows = (read: ReadCall) => read.balances.every(([account, balance]) => balances.get(account) === balance);
   // The hash of a state is a weighted sum of its balances, so each leg updates it in constant time.
   const weights = new Map([...initial.keys()].map((account, i) => [account, hashWeight(i)]));
-  const add = (hash: number, [account, amount]: readonly [string, number]) =>
-    (hash + Math.imul(weights.get(account)!, amount)) | 0;
+  const hashOf = createAmountHash(unit);
+  const add = (hash: number, [account, amount]: readonly [string, ExactNumber]) =>
+    (hash + Math.imul(weights.get(account)!, hashOf(amount))) | 0;
   const jointReads = observations.filter((call): call is ReadCall => call.is === 'read' && call.balances.length > 1);
   const unexplained = new Map(groupByKey(jointReads, (read) => read.balances.reduce(add, 0)));
   const held = new Map(
-    Array.from(initial, ([account, balance]) => [account, { all: new Set([balance]), min: balance }]),
+    Array.from(balances, ([account, balance]) => [account, { all: new Set([balance]), min: balance }]),
   );
   let hash = [...initial].reduce(add, 0);
   function explainReads(): void {
@@ -76,11 +78,11 @@ function explainsResults(history: History, order: readonly TransferCall[], final
       continue;
     }
     for (const { account, change } of legs) {
-      const balance = balances.get(account)! + change;
+      const balance = addExact(balances.get(account)!, change);
       const seen = held.get(account)!;
       balances.set(account, balance);
       seen.all.add(balance);
-      seen.min = Math.min(seen.min, balance);
+      seen.min = minExact(seen.min, balance);
       hash = add(hash, [account, change]);
     }
     explainReads();

@@ -14,9 +14,12 @@ test('does not search once the steps have run out', () => {
 
 test.each([
   [[1, 2], 4, 'none'],
-  [[0.1, 0.2], 0.3, 'undecided'],
-])('a search among the changes %j for the balance %d returns %s', (changes, balance, expected) => {
+  [[0.1, 0.2], 0.3, 'all'],
+  [[0.1, 0.2], 0.30000000000000004, 'none'],
+  [[2n ** 60n, 1], 2n ** 60n + 1n, 'all'],
+  [[2n ** 60n, 1, 3], 2n ** 60n + 2n, 'none'],
+])('search %#, among some changes for a balance, is exact', (changes, balance, expected) => {
   const movements = changes.map((change) => ({ legs: [{ account: 'a', change }] }));
   const limits = [{ account: 'a', min: balance, max: balance }];
-  expect(findMovements(limits, () => 0, movements, { steps: 1000 })).toBe(expected);
+  expect(findMovements(limits, () => 0, movements, { steps: 1000 })).toEqual(expected === 'all' ? movements : expected);
 });

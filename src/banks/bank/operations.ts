@@ -2,6 +2,7 @@ import { ERROR_CODES } from '../../history/error-codes.js';
 import type { Body } from '../../hosts/node-api/message.js';
 import type { ClientContext, ClientOperation, ClientProgram, OperationCoroutine } from '../../run/clients/operation.js';
 import { TX_ARGUMENT } from '../../run/clients/operation-builders.js';
+import { isExactNumber } from '../../support/exact-numbers.js';
 import { CLUSTER_READ_ARGUMENTS, clusterTransferArguments } from '../common/cluster/operation-arguments.js';
 
 /** The entry of `features` in `init_ok` by which a node offers the `journal` request. */
@@ -29,7 +30,7 @@ const balance: ClientProgram = {
   *program(args, client) {
     const account = String(args.account);
     const reply = yield* requestUntilAvailable(client, { type: 'balance', account });
-    if (typeof reply?.balance !== 'number') return undefined;
+    if (!isExactNumber(reply?.balance)) return undefined;
     return { result: { result: 'read', account, balance: reply.balance, ...evidenceIn(reply) } };
   },
 };
@@ -92,5 +93,5 @@ function evidenceIn({ position, versions }: Body): Record<string, unknown> {
 
 function isBalanceTable(value: unknown): boolean {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
-  return Object.values(value).every((balance) => typeof balance === 'number');
+  return Object.values(value).every(isExactNumber);
 }

@@ -3,7 +3,7 @@
  * the forms of exact-numbers.ts. `JSON.stringify` writes them back, in our code and in users' rules alike, because this module
  * gives bigints a `toJSON`. A node must not see that, so neither the node library nor a link may import this module.
  */
-import { isJsonContainer, parseExactNumber, toRawJson } from '../../support/exact-numbers.js';
+import { isJsonContainer, parseExactNumber, reviveExactNumber, toRawJson } from '../../support/exact-numbers.js';
 
 /** Lets the `JSON.stringify` of a realm write a bigint as a number, where it would throw. */
 export function enableBigIntJson({ prototype }: BigIntConstructor): void {
@@ -22,11 +22,11 @@ const LONG_NUMBER = new RegExp('[\\d.]'.repeat(16));
 /** Like `JSON.parse`, but rounds no number. */
 // biome-ignore lint/suspicious/noExplicitAny: it replaces JSON.parse.
 export function parseExactJson(text: string): any {
-  return LONG_NUMBER.test(text) ? JSON.parse(text, reviveNumber) : JSON.parse(text);
+  return LONG_NUMBER.test(text) ? JSON.parse(text, revive) : JSON.parse(text);
 }
 
-function reviveNumber(_key: string, value: unknown, context?: { source?: string }): unknown {
-  if (typeof value === 'number') return parseExactNumber(context!.source!);
+function revive(key: string, value: unknown, context?: { source?: string }): unknown {
+  if (typeof value === 'number') return reviveExactNumber(key, value, context);
   // Histories and kept failures up to revision 9 have `{"$integer": "DIGITS"}` for an integer beyond 2^53.
   const digits = isJsonContainer(value) && '$integer' in value && Object.keys(value).length === 1 && value.$integer;
   return typeof digits === 'string' && /^-?[1-9]\d{15,}$/.test(digits) ? parseExactNumber(digits) : value;

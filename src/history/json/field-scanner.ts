@@ -1,3 +1,4 @@
+import { type ExactNumber, isExactNumber } from '../../support/exact-numbers.js';
 import type { History } from '../history.js';
 import { parseExactJson } from './exact-json.js';
 
@@ -100,6 +101,14 @@ export function parseIntegerAt(bytes: Uint8Array, p: number): number {
   for (let digit = bytes[at]! - 48; digit >= 0 && digit <= 9; digit = bytes[++at]! - 48) value = value * 10 + digit;
   if (at === first || value > Number.MAX_SAFE_INTEGER || !endsNumber(bytes[at]!)) return Number.NaN;
   return negative ? -value : value;
+}
+
+/** Returns the number at `p`, or NaN if the value is none or `p` is -1. */
+export function parseNumberAt(bytes: Uint8Array, p: number): ExactNumber {
+  const integer = parseIntegerAt(bytes, p);
+  if (!Number.isNaN(integer)) return integer;
+  const value = parseValueAt(bytes, p);
+  return isExactNumber(value) ? value : Number.NaN;
 }
 
 /** Parses the four bytes of a little-endian word as a decimal number. Returns -1 unless all four are digits. */

@@ -5,7 +5,12 @@ import type { TimedOp } from '../../../checkers/more/linearizability/search.js';
  * The reference for the bank searches. It tries every order, and shares no code with the bank model: it tracks each
  * account's change since the start, and which initial balances every result so far allows.
  */
-export function isBankLinearizableByBruteForce({ accounts, initial, allowsOverdraft, tasks }: AccountGroup): boolean {
+export function isBankLinearizableByBruteForce({
+  accounts,
+  initial,
+  allowsOverdraft,
+  tasks,
+}: AccountGroup<number>): boolean {
   type State = Record<string, { change: number; starts: number[] }>;
   const lowest = allowsOverdraft ? -MAX_START : 0;
   const anyStart = Array.from({ length: MAX_START - lowest + 1 }, (_, i) => lowest + i);
@@ -19,7 +24,7 @@ export function isBankLinearizableByBruteForce({ accounts, initial, allowsOverdr
     return { ...state, [account]: { ...state[account]!, change: state[account]!.change + amount } };
   }
 
-  function outcomesOf(state: State, op: BankOp): State[] {
+  function outcomesOf(state: State, op: BankOp<number>): State[] {
     if (op.is === 'read')
       return [op.balances.reduce((next, [account, seen]) => demand(next, account, (held) => held === seen), state)];
     const covers = (needs: number) => (balance: number) => allowsOverdraft || needs === 0 || balance >= needs;
@@ -31,7 +36,7 @@ export function isBankLinearizableByBruteForce({ accounts, initial, allowsOverdr
     return { applied: [applied], refused, unknown: [applied, ...(op.mayFail ? [state] : refused)] }[op.result];
   }
 
-  function search(state: State, remaining: readonly TimedOp<BankOp>[]): boolean {
+  function search(state: State, remaining: readonly TimedOp<BankOp<number>>[]): boolean {
     if (accounts.some((account) => state[account]!.starts.length === 0)) return false;
     const firstEnd = Math.min(...remaining.map(({ end = Infinity }) => end));
     if (firstEnd === Infinity) return true;

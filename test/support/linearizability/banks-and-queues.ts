@@ -47,14 +47,14 @@ function drawLegs(below: RandomBelow, accounts: readonly string[], hasPosts: boo
 }
 
 /** A history of a bank with up to four accounts. If `isFaulty`, some results are stale or wrong. */
-export function generateBankGroup(below: RandomBelow, count: number, isFaulty: boolean): AccountGroup {
+export function generateBankGroup(below: RandomBelow, count: number, isFaulty: boolean): AccountGroup<number> {
   const hasPosts = below(2) === 0;
   const accounts = ['a', 'b', 'c', 'd'].slice(0, 2 + below(hasPosts ? 3 : 2));
   const [allowsOverdraft, hasPartialReads, hasRefusals, hasUnknownResults] = [6, 2, 2, 8].map((n) => below(n) === 0);
   const start = accounts.map(() => below(4));
   const states = [start];
   const errs = () => isFaulty && below(4) === 0;
-  const tasks = runClients(below, count, (fate): BankOp | undefined => {
+  const tasks = runClients(below, count, (fate): BankOp<number> | undefined => {
     const balances = states.at(-1)!;
     if (below(5) < 2) {
       const seen = errs() ? states[below(states.length)]! : balances;
@@ -62,7 +62,7 @@ export function generateBankGroup(below: RandomBelow, count: number, isFaulty: b
       const some = all.filter(() => !hasPartialReads || below(2) === 0);
       return fate === 'completed' && some.length > 0 ? { is: 'read', balances: some } : undefined;
     }
-    const transfer = { is: 'transfer', legs: drawLegs(below, accounts, hasPosts) } as const;
+    const transfer = { is: 'transfer', legs: drawLegs(below, accounts, hasPosts) as Leg<string, number>[] } as const;
     const isCovered = transfer.legs.every(
       ({ account, needs }) => !needs || balances[accounts.indexOf(account)]! >= needs,
     );
@@ -74,7 +74,8 @@ export function generateBankGroup(below: RandomBelow, count: number, isFaulty: b
     if (isApplied) return { ...transfer, result: 'applied' };
     return hasRefusals ? { ...transfer, result: 'refused' } : undefined;
   });
-  const initial = below(3) === 0 ? start.map(() => unknownBalance(allowsOverdraft!)) : start;
+  const initial =
+    below(3) === 0 ? start.map(() => unknownBalance(allowsOverdraft!) as { min: number; max: number }) : start;
   return { accounts, initial, allowsOverdraft: allowsOverdraft!, tasks };
 }
 

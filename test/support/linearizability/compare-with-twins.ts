@@ -39,7 +39,10 @@ export function compareBankWithTwin(seed: number): TwinComparison {
   const ledger = toBankLedger(group);
   if (ledger !== undefined) {
     methods.bounds = grade({ is: findBoundsViolation(ledger) === undefined ? 'undecided' : 'violation' });
-    const search = searchFromReadToRead(ledger, (balances, task) => model.step(balances, tasks[task]!.op)[0]);
+    const search = searchFromReadToRead(
+      ledger,
+      (balances, task) => model.step(balances, tasks[task]!.op)[0] as number[],
+    );
     if (!hasOptionalTransfers(ledger)) methods['read to read'] = grade(finishSearch(search));
   }
   return { isLinearizable, methods };

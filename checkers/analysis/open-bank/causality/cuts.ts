@@ -1,8 +1,9 @@
 import { getOrCreate } from '../../../../src/support/collections.js';
+import { addExact, type ExactNumber, subtractExact } from '../../../../src/support/exact-numbers.js';
 import { firstAbove } from '../../../../src/support/numbers.js';
 import type { WorkLimit } from '../../stores/causal-graph.js';
 import type { ReadCall } from '../calls.js';
-import { changeBy } from '../legs.js';
+import { changeBy, createAmountHash } from '../legs.js';
 import type { Cut, CutRequirements } from './requirements.js';
 import type { LedgerSessions } from './sessions.js';
 
@@ -36,12 +37,13 @@ export function createCutEnumerator(
     let latest = -1;
     return chain.map(({ call }) => (latest = Math.max(latest, call.invoke)));
   });
-  const sumsByAccount = new Map<string, number[][]>();
+  const hashOf = createAmountHash(chains.flat()[0]?.call.unit ?? 1);
+  const sumsByAccount = new Map<string, ExactNumber[][]>();
   const sumsOf = (account: string) =>
     getOrCreate(sumsByAccount, account, () =>
       chains.map((chain) => {
-        let sum = 0;
-        return [0, ...chain.map(({ call }) => (sum += changeBy(call, account)))];
+        let sum: ExactNumber = 0;
+        return [0, ...chain.map(({ call }) => (sum = addExact(sum, changeBy(call, account))))];
       }),
     );
 
@@ -67,12 +69,15 @@ export function createCutEnumerator(
     const options = open.map((chain) => counts[chain]);
     const sums = balances.map(([account]) => sumsOf(account));
     const restOf = (i: number) =>
-      cut.reduce((rest, count, chain) => rest - sums[i][chain][count], balances[i][1] - initial.get(balances[i][0])!);
+      cut.reduce<ExactNumber>(
+        (rest, count, chain) => subtractExact(rest, sums[i][chain][count]),
+        subtractExact(balances[i][1], initial.get(balances[i][0])!),
+      );
     // One weighted sum stands for all balances, so that most cuts are rejected by a single comparison.
-    const weigh = (amountOf: (i: number) => number) =>
-      balances.reduce((sum, _, i) => (Math.imul(sum, HASH_FACTOR) + amountOf(i)) | 0, 0);
+    const weigh = (amountOf: (i: number) => ExactNumber) =>
+      balances.reduce((sum, _, i) => (Math.imul(sum, HASH_FACTOR) + hashOf(amountOf(i))) | 0, 0);
     const hashes = open.map((chain) =>
-      counts[chain].map((count) => weigh((i) => sums[i][chain][count] - sums[i][chain][cut[chain]])),
+      counts[chain].map((count) => weigh((i) => subtractExact(sums[i][chain][count], sums[i][chain][cut[chain]]))),
     );
     const target = weigh(restOf);
     /** For each depth: the highest sum of ranks of the chains from there on. */

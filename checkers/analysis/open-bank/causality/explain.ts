@@ -2,7 +2,7 @@ import { type Explanation, failingStep } from '../../../core/findings.js';
 import type { BankCall } from '../calls.js';
 import { limitsOf } from '../calls.js';
 import { callStep, formatCallResult, formatTransferCall } from '../format.js';
-import { changeBy } from '../legs.js';
+import { balanceAfter, changeBy, reverseChanges } from '../legs.js';
 import { findMovements } from '../subsets.js';
 import type { LedgerGuarantee } from './requirements.js';
 import type { UnexplainedRead } from './search.js';
@@ -25,11 +25,11 @@ export function explainUnexplainedRead(
     .flat()
     .filter((one) => one.call.invoke < call.end)
     .sort((a, b) => b.call.invoke - a.call.invoke);
-  const balanceOf = (account: string) =>
-    requested.reduce((sum, one) => sum + changeBy(one.call, account), initial.get(account)!);
+  const calls = requested.map((one) => one.call);
+  const balanceOf = (account: string) => balanceAfter(initial.get(account)!, calls, account);
   const omissions = requested.map((transfer) => ({
     transfer,
-    legs: transfer.call.legs.map(({ account, change }) => ({ account, change: -change })),
+    legs: reverseChanges(transfer.call.legs),
   }));
   const allowance = { steps: STEPS_TO_EXPLAIN };
   let omitted = findMovements(limitsOf(call), balanceOf, [] as typeof omissions, allowance);

@@ -1,4 +1,5 @@
 import type { History } from '../../../../src/history/history.js';
+import { type ExactNumber, isExactNumber } from '../../../../src/support/exact-numbers.js';
 import { transferLegs } from '../../../analysis/open-bank/legs.js';
 import { type ClientOperations, clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../../../analysis/operations.js';
 import type { BankOp, BankTask } from './model.js';
@@ -50,7 +51,7 @@ function opOf(operations: ClientOperations, operation: number, accounts: object 
   if (ending === ENDED_FAIL) return undefined;
   const response = operations.result(operation);
   const isAccount = (name: string) => accounts === undefined || Object.hasOwn(accounts, name);
-  if (from !== undefined && to !== undefined && typeof amount === 'number') {
+  if (from !== undefined && to !== undefined && isExactNumber(amount)) {
     const source = String(from);
     const destination = String(to);
     if (!isAccount(source) || !isAccount(destination)) return undefined;
@@ -66,6 +67,6 @@ function opOf(operations: ClientOperations, operation: number, accounts: object 
   }
   if (ending !== ENDED_OK) return undefined;
   const balances = Object.entries(response.balances ?? { [String(response.account ?? account)]: response.balance });
-  const known = balances.filter((one): one is [string, number] => isAccount(one[0]) && typeof one[1] === 'number');
+  const known = balances.filter((one): one is [string, ExactNumber] => isAccount(one[0]) && isExactNumber(one[1]));
   return known.length === 0 ? undefined : { is: 'read', balances: known };
 }

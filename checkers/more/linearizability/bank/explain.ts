@@ -1,6 +1,15 @@
 import { formatAccount } from '../../../../src/history/account-names.js';
 import type { History } from '../../../../src/history/history.js';
-import { sum } from '../../../../src/support/numbers.js';
+import {
+  type ExactNumber,
+  isBelow,
+  isPositive,
+  maxExact,
+  minExact,
+  negateExact,
+  subtractExact,
+  sumExact,
+} from '../../../../src/support/exact-numbers.js';
 import { pluralize } from '../../../../src/support/pluralize.js';
 import { askedNodeOf } from '../../../analysis/asked-members.js';
 import { nodeAt } from '../../../analysis/incarnations.js';
@@ -9,6 +18,7 @@ import { clientOperationsOf } from '../../../analysis/operations.js';
 import { type Diagnosis, step, withCause } from '../../../core/findings.js';
 import { explainStaleRead } from '../../../diagnosis/stale-read.js';
 import type { LinearizationFailure, TimedOp } from '../search.js';
+import type { IntegerGroup } from './integer-group.js';
 import {
   type AccountGroup,
   accountsOfBankOp,
@@ -24,7 +34,12 @@ import {
 import type { BankRefutation } from './search-bank.js';
 
 /** Explains a violation that the bounds or the search from read to read have found. */
-export function explainBankRefutation(refutation: BankRefutation, group: AccountGroup, history: History): Diagnosis {
+export function explainBankRefutation(
+  refutation: BankRefutation,
+  toAmount: IntegerGroup['toAmount'],
+  group: AccountGroup,
+  history: History,
+): Diagnosis {
   const { accounts, tasks } = group;
   const noun = nounOf(tasks);
   const keepsTotal = `${noun === 'transfer' ? 'Transfers' : 'These transactions'} do not change the total.`;
@@ -46,11 +61,11 @@ export function explainBankRefutation(refutation: BankRefutation, group: Account
     refutation.is === 'violation' ? lastReadBefore(task, tasks) : refutation.base && tasks[refutation.base.task];
   const baseSteps = base === undefined ? [] : [stepOf(base)];
   if (refutation.is === 'total') {
-    const summary = `a read returned a total of ${refutation.observed}, but the total was ${refutation.expected}. ${keepsTotal}`;
+    const summary = `a read returned a total of ${toAmount(refutation.observed)}, but the total was ${toAmount(refutation.expected)}. ${keepsTotal}`;
     return [summary + citeLines(task), ...baseSteps, stepOf(task)];
   }
   if (refutation.is === 'joint-total') {
-    const summary = `the balances of ${accounts.length} accounts that pay only each other add up to ${refutation.observed}, but their total was ${refutation.expected}. ${keepsTotal}`;
+    const summary = `the balances of ${accounts.length} accounts that pay only each other add up to ${toAmount(refutation.observed)}, but their total was ${toAmount(refutation.expected)}. ${keepsTotal}`;
     return [summary + citeLines(base, task), ...baseSteps, stepOf(task)];
   }
   const involved = refutation.is === 'balance' ? [accounts[refutation.account]] : accountsOfBankOp(op);
@@ -86,7 +101,7 @@ export function explainBankRefutation(refutation: BankRefutation, group: Account
   const origin = base === undefined ? 'the initial balance' : `an earlier read of ${balanceIn(base.op)}`;
   const since = pluralize(transfers.length, noun);
   return conclude(
-    `${observed} was ${formatRange(refutation.min, refutation.max)}. That follows from ${origin} and the ${since} that may have changed it since.`,
+    `${observed} was ${formatRange(toAmount(refutation.min, refutation.account), toAmount(refutation.max, refutation.account))}. That follows from ${origin} and the ${since} that may have changed it since.`,
   );
 }
 
@@ -165,7 +180,7 @@ export function explainBankFailure(
   const mismatchesIn = (state: BalanceVector) =>
     op.balances.filter(([name, balance]) => {
       const held = state[names.indexOf(name)];
-      return balance < minBalance(held) || balance > maxBalance(held);
+      return isBelow(balance, minBalance(held)) || isBelow(maxBalance(held), balance);
     });
   const fewest = states.reduce((least, state) => Math.min(least, mismatchesIn(state).length), Infinity);
   const best = states.filter((state) => mismatchesIn(state).length === fewest);
@@ -192,11 +207,14 @@ export function explainBankFailure(
 }
 
 /** If a read of all accounts has the wrong total, no whole transfer explains it. */
-function describeWrongTotal(read: readonly (readonly [string, number])[], state: BalanceVector): string | undefined {
+function describeWrongTotal(
+  read: readonly (readonly [string, ExactNumber])[],
+  state: BalanceVector,
+): string | undefined {
   const exact = state.filter(isExactBalance);
   if (read.length < 2 || read.length !== state.length || exact.length < state.length) return undefined;
-  const observed = sum(read.map(([, balance]) => balance));
-  const expected = sum(exact);
+  const observed = sumExact(read.map(([, balance]) => balance));
+  const expected = sumExact(exact);
   return observed === expected ? undefined : `The balances in that read add up to ${observed} instead of ${expected}.`;
 }
 
@@ -207,24 +225,25 @@ const MAX_TRANSFERS_SHOWN = 4;
 function guessCause(
   history: History,
   account: string,
-  observed: number,
-  expectedBalances: readonly number[],
+  observed: ExactNumber,
+  expectedBalances: readonly ExactNumber[],
   tasks: readonly TimedOp<BankOp>[],
 ): string {
   const transfers = tasks.map(({ op }) => op as TransferOp).reverse();
   const relevant = transfers.filter((op) => changeBy(op, account) !== 0);
   for (const balance of expectedBalances) {
+    const error = subtractExact(observed, balance);
     for (const op of relevant) {
       const change = changeBy(op, account);
       const isRefused = op.result === 'refused';
-      const side = `${change > 0 ? 'credit' : 'debit'} of ${formatTransferOp(history, op)}`;
-      const isOneSided = mayBeOneSided(history, account, observed - balance);
-      if (isOneSided && observed - balance === change)
+      const side = `${isPositive(change) ? 'credit' : 'debit'} of ${formatTransferOp(history, op)}`;
+      const isOneSided = mayBeOneSided(history, account, error);
+      if (isOneSided && error === change)
         return `The ${side} appears to be applied ${isRefused ? 'although it was refused' : 'twice'}.`;
-      if (isOneSided && balance - observed === change && !isRefused) return `The ${side} appears to be missing.`;
-      if (observed - balance === change)
+      if (isOneSided && error === negateExact(change) && !isRefused) return `The ${side} appears to be missing.`;
+      if (error === change)
         return `The read is consistent with ${formatTransferOp(history, op)} being applied ${isRefused ? 'although it was refused' : 'twice'}.`;
-      if (balance - observed === change && !isRefused)
+      if (error === negateExact(change) && !isRefused)
         return `The read appears to miss ${formatTransferOp(history, op)}.`;
     }
   }
@@ -238,10 +257,10 @@ function guessCause(
 }
 
 /** Whether all replicas print a total that is wrong in the same direction as a balance. A whole transfer would keep the total. */
-function mayBeOneSided({ header }: History, account: string, error: number): boolean {
+function mayBeOneSided({ header }: History, account: string, error: ExactNumber): boolean {
   const printed = header.damage?.wrongTotal;
   if (printed === undefined || printed.replica !== undefined || !printed.accounts?.includes(account)) return false;
-  return Math.sign(error) === Math.sign(printed.total - printed.expected);
+  return Math.sign(Number(error)) === Math.sign(printed.total - printed.expected);
 }
 
 export function formatBankOp(history: History, op: BankOp): string {
@@ -264,7 +283,7 @@ export function formatBankState(accounts: readonly string[], balances: BalanceVe
   return accounts.map((account, i) => `${account}=${isExactBalance(balances[i]) ? balances[i] : '?'}`).join(', ');
 }
 
-function formatBalances(history: History, balances: readonly (readonly [string, number])[]): string {
+function formatBalances(history: History, balances: readonly (readonly [string, ExactNumber])[]): string {
   return balances.map(([account, balance]) => `${formatAccount(history, account)}=${balance}`).join(', ');
 }
 
@@ -276,13 +295,15 @@ function formatTransferOp(history: History, { name = 'transfer', legs }: Transfe
 function formatAlternatives(balances: readonly Balance[]): string {
   const values = balances.filter(isExactBalance);
   if (values.length < balances.length)
-    return formatRange(Math.min(...balances.map(minBalance)), Math.max(...balances.map(maxBalance)));
-  return values.length > MAX_ALTERNATIVES ? formatRange(Math.min(...values), Math.max(...values)) : values.join(' or ');
+    return formatRange(balances.map(minBalance).reduce(minExact), balances.map(maxBalance).reduce(maxExact));
+  return values.length > MAX_ALTERNATIVES
+    ? formatRange(values.reduce(minExact), values.reduce(maxExact))
+    : values.join(' or ');
 }
 
 const MAX_ALTERNATIVES = 4;
 
-function formatRange(min: number, max: number): string {
+function formatRange(min: ExactNumber, max: ExactNumber): string {
   if (min === max) return String(min);
   if (max === Infinity) return min === -Infinity ? 'unlimited' : `at least ${min}`;
   return `between ${min} and ${max}`;

@@ -1,5 +1,5 @@
 import { debitsOf, type Leg } from '../../../analysis/open-bank/legs.js';
-import { type AccountGroup, type BalanceVector, isExactBalance } from './model.js';
+import type { AccountGroup, BalanceVector } from './model.js';
 
 interface Interval {
   /** The index among the group's tasks. */
@@ -12,7 +12,7 @@ interface Interval {
 /** A transfer that was applied or, if it is indeterminate, may have been. */
 export interface TransferEntry extends Interval {
   is: 'transfer';
-  legs: readonly Leg<number>[];
+  legs: readonly Leg<number, number>[];
   timeout: number;
   /** The transfer completed, but its result does not show whether it was applied. Only the bounds allow for that. */
   isOptional?: boolean;
@@ -35,19 +35,20 @@ export type LedgerEntry = TransferEntry | ObservationEntry;
 
 /** A group of accounts in the form that the arithmetic needs: accounts are numbered, and all sums are exact. */
 export interface BankLedger {
-  initial: BalanceVector;
+  initial: BalanceVector<number>;
   allowsOverdraft: boolean;
   /** In the order of invocation. */
   entries: readonly LedgerEntry[];
 }
 
-/**
- * Returns undefined if transfers cannot be treated as a sum: an amount is negative, or the numbers would be
- * rounded.
- */
-export function toBankLedger({ accounts, initial, allowsOverdraft, tasks }: AccountGroup): BankLedger | undefined {
+/** Returns undefined if transfers cannot be treated as a sum, because an amount is negative. */
+export function toBankLedger({
+  accounts,
+  initial,
+  allowsOverdraft,
+  tasks,
+}: AccountGroup<number>): BankLedger | undefined {
   const numbers = new Map(accounts.map((account, number) => [account, number]));
-  const quantities = initial.filter(isExactBalance);
   const entries: LedgerEntry[] = [];
   for (const [task, { op, invoke, end = Infinity, timeout = Infinity }] of tasks.entries()) {
     if (op.is === 'read') {
@@ -56,14 +57,12 @@ export function toBankLedger({ accounts, initial, allowsOverdraft, tasks }: Acco
         min: balance,
         max: balance,
       }));
-      for (const { min } of limits) quantities.push(min);
       if (end < Infinity) entries.push({ is: 'observation', task, invoke, end, limits });
       continue;
     }
-    const legs: Leg<number>[] = [];
+    const legs: Leg<number, number>[] = [];
     for (const { account, change, needs } of op.legs) {
       if (change < -needs) return undefined;
-      quantities.push(Math.max(change, needs));
       legs.push({ account: numbers.get(account)!, change, needs });
     }
     if (op.result === 'applied') entries.push({ is: 'transfer', task, invoke, end, legs, timeout });
@@ -77,8 +76,6 @@ export function toBankLedger({ accounts, initial, allowsOverdraft, tasks }: Acco
       entries.push({ is: 'observation', task, invoke, end, limits, ...(limits.length > 1 && { isAnyOf: true }) });
     }
   }
-  const magnitude = quantities.reduce((total, quantity) => total + Math.abs(quantity), 0);
-  if (!quantities.every(Number.isInteger) || !Number.isSafeInteger(2 * magnitude)) return undefined;
   return { initial, allowsOverdraft, entries };
 }
 

@@ -1,9 +1,21 @@
+import {
+  addExact,
+  type ExactNumber,
+  isBelow,
+  isExactInteger,
+  isExactNumber,
+  isNegative,
+  isPositive,
+  maxExact,
+  minExact,
+  subtractExact,
+} from '../../../../src/support/exact-numbers.js';
 import { changeBy, isUncovered, type Leg } from '../../../analysis/open-bank/legs.js';
 import type { SequentialModel, TimedOp } from '../search.js';
 
-export interface TransferOp {
+export interface TransferOp<Amount = ExactNumber> {
   is: 'transfer';
-  legs: readonly Leg[];
+  legs: readonly Leg<string, Amount>[];
   /** What reports call the operation. The default is "transfer". */
   name?: string;
   /** `unknown`: the transfer is applied if its accounts cover it. */
@@ -12,9 +24,10 @@ export interface TransferOp {
   mayFail?: boolean;
 }
 
-export type BankOp = TransferOp | { is: 'read'; balances: readonly (readonly [account: string, balance: number])[] };
+export type BankOp<Amount = ExactNumber> =
+  TransferOp<Amount> | { is: 'read'; balances: readonly (readonly [account: string, balance: Amount])[] };
 
-export interface BankTask extends TimedOp<BankOp> {
+export interface BankTask<Amount = ExactNumber> extends TimedOp<BankOp<Amount>> {
   /** The event at which the client stopped waiting for an indeterminate transfer. It only guides the search. */
   timeout?: number;
   /** The line of an assignment output that shows the result. */
@@ -25,22 +38,27 @@ export interface BankTask extends TimedOp<BankOp> {
  * A balance, or the range of balances that is still possible for an account whose initial balance is unknown. Every
  * result narrows the range, and the first read of the account turns it into a number.
  */
-export type Balance = number | { readonly min: number; readonly max: number };
+export type Balance<Amount = ExactNumber> = Amount | Range<Amount>;
+
+type Range<Amount> = { readonly min: Amount; readonly max: Amount };
 
 /** Balances in the order of the accounts. */
-export type BalanceVector = readonly Balance[];
+export type BalanceVector<Amount = ExactNumber> = readonly Balance<Amount>[];
 
 /** Accounts that transfers or reads link to each other, and the operations on them in the order of invocation. */
-export interface AccountGroup {
+export interface AccountGroup<Amount = ExactNumber> {
   accounts: readonly string[];
-  initial: BalanceVector;
+  initial: BalanceVector<Amount>;
   allowsOverdraft: boolean;
-  tasks: readonly BankTask[];
+  tasks: readonly BankTask<Amount>[];
 }
 
-export const isExactBalance = (balance: Balance): balance is number => typeof balance === 'number';
-export const minBalance = (balance: Balance): number => (isExactBalance(balance) ? balance : balance.min);
-export const maxBalance = (balance: Balance): number => (isExactBalance(balance) ? balance : balance.max);
+export const isExactBalance = <Amount extends ExactNumber>(balance: Balance<Amount>): balance is Amount =>
+  isExactNumber(balance);
+export const minBalance = <Amount extends ExactNumber>(balance: Balance<Amount>): Amount =>
+  isExactBalance(balance) ? balance : (balance as Range<Amount>).min;
+export const maxBalance = <Amount extends ExactNumber>(balance: Balance<Amount>): Amount =>
+  isExactBalance(balance) ? balance : (balance as Range<Amount>).max;
 
 export function unknownBalance(allowsOverdraft: boolean): Balance {
   return { min: allowsOverdraft ? -Infinity : 0, max: Infinity };
@@ -62,11 +80,11 @@ export function createBankModel(
   const indexOf = (account: string) => indexes.get(account)!;
   const isStartKnown = initialStates.every((balances) => balances.every(isExactBalance));
 
-  function read(balances: BalanceVector, observed: readonly (readonly [string, number])[]): BalanceVector[] {
+  function read(balances: BalanceVector, observed: readonly (readonly [string, ExactNumber])[]): BalanceVector[] {
     let next = balances;
     for (const [account, balance] of observed) {
       const held = next[indexOf(account)];
-      if (balance < minBalance(held) || balance > maxBalance(held)) return [];
+      if (isBelow(balance, minBalance(held)) || isBelow(maxBalance(held), balance)) return [];
       if (!isExactBalance(held)) next = next.with(indexOf(account), balance);
     }
     return [next];
@@ -79,8 +97,8 @@ export function createBankModel(
     for (const { account, change, needs } of legs) {
       const index = indexOf(account);
       const held = next[index];
-      const isNarrowed = needs > 0 && !allowsOverdraft && !isExactBalance(held);
-      next[index] = shift(isNarrowed ? { ...held, min: Math.max(held.min, needs) } : held, change);
+      const isNarrowed = isPositive(needs) && !allowsOverdraft && !isExactBalance(held);
+      next[index] = shift(isNarrowed ? { ...held, min: maxExact(held.min, needs) } : held, change);
     }
     return [next];
   }
@@ -92,7 +110,15 @@ export function createBankModel(
       const held = balances[indexOf(leg.account)];
       if (!isUncovered(leg, minBalance(held))) continue;
       if (isExactBalance(held)) return [balances];
-      states.push(balances.with(indexOf(leg.account), { ...held, max: Math.min(held.max, Math.ceil(leg.needs) - 1) }));
+      states.push(
+        balances.with(indexOf(leg.account), {
+          ...held,
+          max: minExact(
+            held.max,
+            isExactInteger(leg.needs) ? subtractExact(leg.needs, 1) : Math.floor(Number(leg.needs)),
+          ),
+        }),
+      );
     }
     return states;
   }
@@ -121,14 +147,17 @@ export function createBankModel(
       }
       if (isPossible && op.result !== 'unknown') return false;
       for (const { account, needs } of op.legs) {
-        const change = needs > 0 ? changeBy(pending, account) : 0;
-        if (op.result === 'unknown' ? change !== 0 : op.result === 'applied' ? change > 0 : change < 0) return true;
+        const change = isPositive(needs) ? changeBy(pending, account) : 0;
+        if (op.result === 'unknown' ? change !== 0 : op.result === 'applied' ? isPositive(change) : isNegative(change))
+          return true;
       }
       return false;
     },
   };
 }
 
-function shift(balance: Balance, change: number): Balance {
-  return isExactBalance(balance) ? balance + change : { min: balance.min + change, max: balance.max + change };
+function shift(balance: Balance, change: ExactNumber): Balance {
+  return isExactBalance(balance)
+    ? addExact(balance, change)
+    : { min: addExact(balance.min, change), max: addExact(balance.max, change) };
 }

@@ -1,4 +1,5 @@
 import type { History } from '../../../../src/history/history.js';
+import { type ExactNumber, isNegative } from '../../../../src/support/exact-numbers.js';
 import { groupByOverlap } from '../../../../src/support/group-by-overlap.js';
 import { withGeneralSearch } from '../general-partition.js';
 import type { PartitionResult, PartitionSearch, SearchPartition } from '../partition.js';
@@ -40,13 +41,13 @@ export function partitionBankOperations(history: History): SearchPartition<Balan
 }
 
 /** The balances that were read before any transfer was invoked. They can only be the initial ones. */
-function findOpeningBalances(tasks: readonly BankTask[], allowsOverdraft: boolean): Map<string, number> {
+function findOpeningBalances(tasks: readonly BankTask[], allowsOverdraft: boolean): Map<string, ExactNumber> {
   const firstTransfer = tasks.find(({ op }) => op.is === 'transfer')?.invoke ?? Infinity;
-  const opening = new Map<string, number>();
+  const opening = new Map<string, ExactNumber>();
   for (const { op, end = Infinity } of tasks) {
     if (op.is !== 'read' || end >= firstTransfer) continue;
     for (const [account, balance] of op.balances)
-      if (!opening.has(account) && (allowsOverdraft || balance >= 0)) opening.set(account, balance);
+      if (!opening.has(account) && (allowsOverdraft || !isNegative(balance))) opening.set(account, balance);
   }
   return opening;
 }
@@ -76,7 +77,9 @@ export function createBankPartition(history: History, group: AccountGroup): Sear
 }
 
 function* searchAccounts(history: History, group: AccountGroup, general: () => PartitionSearch): PartitionSearch {
-  const result = yield* searchBank(group, general, (why) => explainBankRefutation(why, group, history));
+  const result = yield* searchBank(group, general, (why, toAmount) =>
+    explainBankRefutation(why, toAmount, group, history),
+  );
   return result.is === 'linearizable' ? (findUnreadAccounts(group) ?? result) : result;
 }
 

@@ -18,7 +18,7 @@ interface Checkpoint {
   previous: Checkpoint | undefined;
   /** The entries placed since `previous`, in order. */
   segment: readonly LedgerEntry[];
-  balances: BalanceVector;
+  balances: BalanceVector<number>;
   /** The entries still to place are `open` and those from index `next` on. */
   open: readonly LedgerEntry[];
   next: number;
@@ -37,7 +37,7 @@ interface Search extends StepCounter {
   ledger: BankLedger;
   isStartKnown: boolean;
   /** Applies a task with the plain model. */
-  applyTask(balances: BalanceVector, task: number): BalanceVector | undefined;
+  applyTask(balances: BalanceVector<number>, task: number): BalanceVector<number> | undefined;
   seen: Set<string>;
   isExhaustive: boolean;
   /** Of the observations that had to be placed next at some checkpoint, the one that completes last. */
@@ -266,7 +266,7 @@ function* createSuccessor(
   };
 }
 
-function isSatisfied({ limits, isAnyOf }: ObservationEntry, balances: BalanceVector): boolean {
+function isSatisfied({ limits, isAnyOf }: ObservationEntry, balances: BalanceVector<number>): boolean {
   return limits[isAnyOf ? 'some' : 'every'](({ account, min, max }) => {
     const balance = balances[account];
     return isExactBalance(balance) && min <= balance && balance <= max;
@@ -279,16 +279,16 @@ function isSatisfied({ limits, isAnyOf }: ObservationEntry, balances: BalanceVec
  */
 function* orderSegment(
   search: Search,
-  before: BalanceVector,
+  before: BalanceVector<number>,
   transfers: readonly TransferEntry[],
   target: ObservationEntry | undefined,
-): Generator<undefined, { segment: LedgerEntry[]; balances: BalanceVector } | undefined> {
+): Generator<undefined, { segment: LedgerEntry[]; balances: BalanceVector<number> } | undefined> {
   const { allowsOverdraft } = search.ledger;
   const funds = allowsOverdraft ? before.map(() => Infinity) : inferFunds(before, transfers, target);
   const order = yield* orderTransfers(funds, transfers, ({ end }) => target !== undefined || end < Infinity, search);
   if (order === undefined) return undefined;
   const segment = target === undefined ? order : [...order, target];
-  let balances: BalanceVector | undefined = before;
+  let balances: BalanceVector<number> | undefined = before;
   for (const { task } of segment) balances &&= search.applyTask(balances, task);
   // The range that remains for an unread account depends on the order, and only one order is followed up.
   const unread = before.filter((balance) => !isExactBalance(balance)).length;
@@ -297,13 +297,17 @@ function* orderSegment(
 }
 
 /** Whether every balance is exact after this observation. */
-function isFixedBy({ limits }: ObservationEntry, before: BalanceVector): boolean {
+function isFixedBy({ limits }: ObservationEntry, before: BalanceVector<number>): boolean {
   const read = new Set(limits.filter(({ min }) => Number.isFinite(min)).map(({ account }) => account));
   return before.every((balance, account) => isExactBalance(balance) || read.has(account));
 }
 
 /** The most that each account can hold before the transfers. For an unknown balance, the target's value limits it. */
-function inferFunds(before: BalanceVector, transfers: readonly TransferEntry[], target?: ObservationEntry): number[] {
+function inferFunds(
+  before: BalanceVector<number>,
+  transfers: readonly TransferEntry[],
+  target?: ObservationEntry,
+): number[] {
   const funds = before.map(maxBalance);
   for (const { account, max } of target === undefined || target.isAnyOf ? [] : target.limits) {
     if (isExactBalance(before[account])) continue;

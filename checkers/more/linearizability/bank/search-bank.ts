@@ -4,8 +4,9 @@ import { raceSearches } from '../race.js';
 import { findWitnessError } from '../witness.js';
 import { type BoundsViolation, findBoundsViolation } from './bounds.js';
 import { searchFullReadsFirst } from './full-reads-first.js';
+import { type IntegerGroup, toIntegerGroup } from './integer-group.js';
 import { type BankLedger, hasOptionalTransfers, isFullRead, toBankLedger } from './ledger.js';
-import { type AccountGroup, type BankOp, createBankModel } from './model.js';
+import { type AccountGroup, type BalanceVector, type BankOp, createBankModel } from './model.js';
 import { type ReadToReadResult, searchFromReadToRead } from './read-to-read.js';
 import { repairGivenOrder, tryGivenOrders } from './witness/find-witness.js';
 import type { BankWitness } from './witness/schedule.js';
@@ -22,10 +23,13 @@ const MAX_REPLAYED_UNKNOWNS = 8;
  * each balance, a repair of those orders, the search from read to read, and the general search.
  */
 export function* searchBank(
-  group: AccountGroup,
+  original: AccountGroup,
   searchGenerally: () => PartitionSearch,
-  explain: (refutation: BankRefutation) => Diagnosis,
+  explain: (refutation: BankRefutation, toAmount: IntegerGroup['toAmount']) => Diagnosis,
 ): PartitionSearch {
+  const converted = toIntegerGroup(original);
+  if (converted === undefined) return yield* searchGenerally();
+  const { group, toAmount } = converted;
   const { accounts, tasks, allowsOverdraft } = group;
   const given = tryGivenOrders(group);
   if (given !== undefined) return acceptWitness(group, given);
@@ -33,7 +37,8 @@ export function* searchBank(
   if (ledger === undefined) return yield* searchGenerally();
   const refute = (refutation: BankRefutation): PartitionResult => ({
     is: 'violation',
-    explain: () => (isLongOutput(group) ? undefined : explainBriefly(searchGenerally())) ?? explain(refutation),
+    explain: () =>
+      (isLongOutput(group) ? undefined : explainBriefly(searchGenerally())) ?? explain(refutation, toAmount),
   });
   const outOfBounds = findBoundsViolation(ledger);
   if (outOfBounds !== undefined) return refute(outOfBounds);
@@ -43,7 +48,7 @@ export function* searchBank(
 
   const { step } = createBankModel(accounts, [], allowsOverdraft);
   const search = (part: BankLedger) =>
-    searchFromReadToRead(part, (balances, task) => step(balances, tasks[task].op)[0]);
+    searchFromReadToRead(part, (balances, task) => step(balances, tasks[task].op)[0] as BalanceVector<number>);
   const result = yield* hasOnlyFullReads(ledger)
     ? search(ledger)
     : raceSearches(raceSearches(search(ledger), searchGenerally()), searchFullReadsFirst(ledger, search));

@@ -96,7 +96,7 @@ interface Choice {
  */
 export function* enumerateTransferSets(
   { transfers, prices, credits, debits, totalCredit, totalDebit, width, hasVariedAmounts }: TransferPool,
-  balances: BalanceVector,
+  balances: BalanceVector<number>,
   { limits, invoke }: Pick<ObservationEntry, 'limits' | 'invoke'>,
   [minPrice, maxPrice]: readonly [number, number],
   counter: StepCounter,

@@ -1,6 +1,7 @@
 import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
 import type { Violation } from '../../../../checkers/core/verdict.js';
 import type { History } from '../../../history/history.js';
+import { sumExact, toExactNumber } from '../../../support/exact-numbers.js';
 import { type ReportedValue, renderBalanceChart } from './balance-chart.js';
 import { renderFigure } from './figure.js';
 
@@ -40,5 +41,5 @@ export function renderReadTotalsPicture(history: History, { events }: Violation)
 }
 
 function sumOf(balances: object): number {
-  return Object.values(balances).reduce((sum, balance) => sum + Number(balance ?? 0), 0);
+  return Number(sumExact(Object.values(balances).map((balance) => toExactNumber(balance ?? 0))));
 }

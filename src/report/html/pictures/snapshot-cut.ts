@@ -4,6 +4,7 @@ import type { ObservedSnapshot, SnapshotPart } from '../../../../checkers/snapsh
 import { readCollected } from '../../../../checkers/snapshot-consistency/collected.js';
 import { readSnapshots } from '../../../../checkers/snapshot-consistency/read-snapshots.js';
 import type { History } from '../../../history/history.js';
+import { type ExactNumber, sumExact } from '../../../support/exact-numbers.js';
 import { truncateText } from '../../../support/format-text.js';
 import { pluralize } from '../../../support/pluralize.js';
 import {
@@ -27,7 +28,7 @@ const RULES_OF_THE_CUT = ['cut', 'state', 'channel', 'closing', 'total', 'first-
 interface Crossing {
   from: SnapshotPart;
   to: SnapshotPart;
-  amount: number;
+  amount: ExactNumber;
   sent: number;
   consumed: number;
   /** Sent after the cut but consumed before it, which makes the cut inconsistent. */
@@ -97,7 +98,7 @@ function formatRecord({ record }: SnapshotPart): string {
   return `records ${record!.balance}${isWrongRecord(record!) ? `, but had ${record!.expected}` : ''}`;
 }
 
-function isWrongRecord({ balance, expected }: { balance: number; expected: number }): boolean {
+function isWrongRecord({ balance, expected }: { balance: ExactNumber; expected: ExactNumber }): boolean {
   return !Number.isNaN(expected) && balance !== expected;
 }
 
@@ -170,7 +171,7 @@ function renderChannels(
       const own = crossings.filter(
         ({ from, to, isBackward }) => from === channelState.from && to === channelState.to && !isBackward,
       );
-      return { ...channelState, inFlight: own.reduce((sum, { amount }) => sum + amount, 0) };
+      return { ...channelState, inFlight: sumExact(own.map(({ amount }) => amount)) };
     })
     .filter(({ inFlight, amount }) => inFlight !== 0 || amount !== 0);
   const rows = keepCited(channels, MAX_SHOWN.channels, ({ closed }) => witness.has(closed)).map(

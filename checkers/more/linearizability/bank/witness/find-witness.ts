@@ -12,7 +12,7 @@ const MAX_ATTEMPTS = 20;
  * Tries the order of the invocations, and the order in which an assignment output prints the transfers. Both take about
  * linear time, so they decide outputs whose transfers are too many and too concurrent for a search.
  */
-export function tryGivenOrders(group: AccountGroup): BankWitness | undefined {
+export function tryGivenOrders(group: AccountGroup<number>): BankWitness | undefined {
   const exact = toExactGroup(group);
   if (exact === undefined) return undefined;
   const inOrder = (rankOf: (task: number) => number) => scheduleBankTasks(exact, { rankOf, outcomes: new Map() });
@@ -23,7 +23,7 @@ export function tryGivenOrders(group: AccountGroup): BankWitness | undefined {
  * Looks for a witness near the given orders: it chooses the outcomes that the history leaves open, and moves the
  * transfers that get stuck. The search is local, so finding nothing proves nothing.
  */
-export function* repairGivenOrder(group: AccountGroup): PartitionSearch<BankWitness | undefined> {
+export function* repairGivenOrder(group: AccountGroup<number>): PartitionSearch<BankWitness | undefined> {
   const exact = toExactGroup(group);
   if (exact === undefined) return undefined;
   const transfers = [...exact.tasks.entries()].filter(([, { op, end }]) => op.is === 'transfer' && end !== undefined);
@@ -60,7 +60,7 @@ function createFixedSequence(): () => number {
   };
 }
 
-function toExactGroup({ accounts, initial, allowsOverdraft, tasks }: AccountGroup): ExactGroup | undefined {
+function toExactGroup({ accounts, initial, allowsOverdraft, tasks }: AccountGroup<number>): ExactGroup | undefined {
   if (!initial.every(isExactBalance)) return undefined;
   return { initial: new Map(accounts.map((account, i) => [account, initial[i]])), allowsOverdraft, tasks };
 }

@@ -11,7 +11,7 @@ import type { BankTask, TransferOp } from '../model.js';
 export interface ExactGroup {
   initial: ReadonlyMap<string, number>;
   allowsOverdraft: boolean;
-  tasks: readonly BankTask[];
+  tasks: readonly BankTask<number>[];
 }
 
 /** Whether each transfer of unknown outcome is applied, by task. One without an entry is applied if it is covered. */
@@ -37,7 +37,7 @@ export function createBankReplay({ initial, allowsOverdraft, tasks }: ExactGroup
     balances.set(account, balances.get(account)! + change);
   }
 
-  function findShortAccount({ legs }: TransferOp): string | undefined {
+  function findShortAccount({ legs }: TransferOp<number>): string | undefined {
     for (const leg of legs) if (leg.needs > 0 && isUncovered(leg, balances.get(leg.account)!)) return leg.account;
     return undefined;
   }

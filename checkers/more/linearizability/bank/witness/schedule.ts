@@ -77,7 +77,7 @@ function placeBatch(
   replay: BankReplay,
   { rankOf, outcomes, repair }: ScheduleOptions,
 ): void {
-  const opOf = (task: number) => tasks[task].op as TransferOp;
+  const opOf = (task: number) => tasks[task].op as TransferOp<number>;
   const changesNothing = (task: number) => opOf(task).result === 'refused' || outcomes.get(task) === false;
   // A refusal is offered first, so that it is placed at any moment of the batch at which its source is low enough.
   const refusals = batch.filter(changesNothing);
