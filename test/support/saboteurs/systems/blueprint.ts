@@ -77,6 +77,10 @@ export interface Blueprint {
   has: Record<Extra, boolean>;
   /** When a node on stdio notes the line that it handles. */
   seen: 'before' | 'after' | 'never';
+  /** What a node does with a request that another node must execute. If it gives up, the outcome is unknown. */
+  follower: 'forwards' | 'gives up' | 'refuses';
+  /** When the copies get an update: one timer period later, at each tick of an endless timer, or before the reply. */
+  replication: 'delayed' | 'periodic' | 'synchronous';
   /** The delay of replication and of retransmissions. */
   timerMs: number;
   /** After each start, a node answers error 11 for this long. */

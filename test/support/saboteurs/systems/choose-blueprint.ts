@@ -45,6 +45,7 @@ export function chooseBlueprint(seed: number): Blueprint {
   const hasSession = hasLag
     ? choices.chance('session', 0.65)
     : architecture === 'primary' && choices.chance('session', 0.2);
+  const hasPrimary = architecture === 'primary' || architecture === 'replicas';
   const isSlowToStart = choices.chance('slow start', 0.3);
   const startMs = isSlowToStart ? choices.oneOf('start', [300, 3000, 12_000, 60_000]) : 0;
   const delaysInit = host === 'stdio' && choices.chance('late init', 0.5);
@@ -61,6 +62,8 @@ export function chooseBlueprint(seed: number): Blueprint {
     names: Object.fromEntries(Object.entries(OWN_NAMES).map(([name, own]) => [name, hasOwnNames ? own : name])),
     has: Object.fromEntries(EXTRAS.map((extra) => [extra, choices.chance(extra, 0.5)])) as Blueprint['has'],
     seen: choices.oneOf('seen', architecture === 'peers' ? ['before', 'after'] : ['before', 'after', 'never']),
+    follower: choices.weighted('follower', { forwards: 6, 'gives up': 2, refuses: hasPrimary ? 2 : 0 }),
+    replication: choices.weighted('replication', { delayed: 5, periodic: 3, synchronous: hasPrimary ? 2 : 0 }),
     timerMs: choices.oneOf('timer', [1, 5, 20, 100, 500, 3000, 20_000, 60_000]),
     warmUpMs: delaysInit ? 0 : startMs,
     initDelayMs: delaysInit ? startMs : 0,
@@ -123,6 +126,7 @@ function listValidChecks(draft: Blueprint): string[] {
   // The results of a counter or a queue do not show which updates they reflect.
   const showsUpdates =
     data !== 'counter' && data !== 'queue' && !(hasOperation(draft, 'append') && hasOperation(draft, 'put', 'delete'));
+  const readsAtSeveralNodes = hasLag || (architecture !== 'single' && draft.follower !== 'refuses');
   const isValid: Record<string, boolean> = {
     linearizability: !hasLag && ['ledger', 'register', 'map', 'queue'].includes(data),
     serializability: hasOneOrder && (data === 'ledger' || data === 'transactions'),
@@ -130,9 +134,10 @@ function listValidChecks(draft: Blueprint): string[] {
     'snapshot-consistency': hasOneOrder && hasOperation(draft, 'balances'),
     set: data === 'set',
     counter: data === 'counter',
-    'replica-agreement': architecture !== 'single' && data !== 'queue' && data !== 'transactions',
+    'replica-agreement': readsAtSeveralNodes && data !== 'queue' && data !== 'transactions',
   };
   for (const check of SESSION_CHECKS) isValid[check] = showsUpdates && (!hasLag || session !== undefined);
+  isValid['read-your-writes'] ||= showsUpdates && draft.replication === 'synchronous';
   for (const check of PREFIX_CHECKS) isValid[check] = showsUpdates && hasLag;
   return Object.keys(isValid).filter((check) => isValid[check]);
 }

@@ -40,10 +40,13 @@ const SABOTAGES: Record<SabotageName, (system: Blueprint) => boolean> = {
   'has a replica that never applies': (system) =>
     isOneOf(system, 'replicas', 'causal') && lists(system, 'replica-agreement'),
   'ignores the session': (system) =>
-    isOneOf(system, 'replicas', 'causal') && lists(system, 'read-your-writes', 'monotonic-reads', 'causal-order'),
+    isOneOf(system, 'replicas', 'causal') &&
+    system.replication !== 'synchronous' &&
+    lists(system, 'read-your-writes', 'monotonic-reads', 'causal-order'),
   'leaves a key locked': (system) => system.data === 'lock' || !isOneOf(system, 'peers'),
   'has a split brain': (system) =>
-    system.data === 'lock' || (isOneOf(system, 'primary', 'shards', 'replicas') && countsUpdates(system)),
+    system.data === 'lock' ||
+    (isOneOf(system, 'primary', 'shards', 'replicas') && system.follower !== 'refuses' && countsUpdates(system)),
   'forgets at a restart': (system) => system.tolerates.crashes === true && findsLoss(system),
   'skips a message': (system) =>
     system.data === 'broadcast' || (system.data === 'snapshots' && lists(system, 'snapshot-consistency')),
@@ -52,11 +55,13 @@ const SABOTAGES: Record<SabotageName, (system: Blueprint) => boolean> = {
   'loses an update to a race': (system) => system.data === 'transactions' && lists(system, 'serializability'),
 };
 
-export function listSabotages(system: Blueprint): SabotageName[] {
+function listSabotages(system: Blueprint): SabotageName[] {
   return (Object.keys(SABOTAGES) as SabotageName[]).filter((name) => SABOTAGES[name](system));
 }
 
 /** Returns the system with one of the sabotages that apply to it. */
 export function sabotageBlueprint(system: Blueprint, seed: number): Blueprint {
-  return { ...system, sabotage: createChoices(seed).oneOf('sabotage', listSabotages(system)) };
+  // Nearly every system can leave a key locked, so that would otherwise be a third of all sabotages.
+  const weights = listSabotages(system).map((name) => [name, name === 'leaves a key locked' ? 0.2 : 1]);
+  return { ...system, sabotage: createChoices(seed).weighted<SabotageName>('sabotage', Object.fromEntries(weights)) };
 }

@@ -1,5 +1,6 @@
 import { startRaft } from '../../../../../src/banks/bank/raft.js';
 import { openRaftStorage } from '../../../../../src/banks/bank/raft-storage.js';
+import { ERROR_CODES } from '../../../../../src/history/error-codes.js';
 import type { NodeContext } from '../../../../../src/hosts/node-api/program.js';
 import { isRead } from '../blueprint.js';
 import { type Command, type Outcome, repeatUntil, type StartService } from './service.js';
@@ -33,7 +34,7 @@ export const startFailover: StartService = (host, system, balances) => {
 
   return {
     execute(command, respond) {
-      if (raft.leader() === undefined) return respond({ code: 11 });
+      if (raft.leader() === undefined) return respond({ code: ERROR_CODES.temporarilyUnavailable.code });
       pending.set(command.id, respond);
       repeatUntil(
         node,

@@ -1,3 +1,4 @@
+import { ERROR_CODES } from '../../../../../src/history/error-codes.js';
 import type { Message } from '../../../../../src/hosts/node-api/message.js';
 import type { NodeContext, NodeProgram } from '../../../../../src/hosts/node-api/program.js';
 import { sum } from '../../../../../src/support/numbers.js';
@@ -9,9 +10,6 @@ import { getPath, readArguments, setPath, writeFields } from './names.js';
 import { startReplica } from './replica.js';
 import type { Outcome, StartService } from './service.js';
 import { startSnapshots } from './snapshots.js';
-
-const UNAVAILABLE = 11;
-const MALFORMED = 12;
 
 const PROTOCOLS: Partial<Record<Blueprint['data'], StartService>> = {
   lock: startLock,
@@ -45,8 +43,8 @@ export function createProgram(system: Blueprint): NodeProgram<{ balances?: Recor
       seenRequests.add(id);
       const args = readArguments(system, operation, body);
       const respond = (outcome: Outcome) => reply(request, operation, outcome);
-      if (!isWarm) return respond({ code: UNAVAILABLE });
-      if (!areValid(system, args, balances)) return respond({ code: MALFORMED });
+      if (!isWarm) return respond({ code: ERROR_CODES.temporarilyUnavailable.code });
+      if (!areValid(system, args, balances)) return respond({ code: ERROR_CODES.malformedRequest.code });
       service.execute({ id, kind: operation.kind, args, token: session && getPath(body, session) }, respond);
     }
 

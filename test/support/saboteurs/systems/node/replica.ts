@@ -5,6 +5,7 @@
  */
 
 import { createWriteAheadLog } from '../../../../../src/banks/common/paxos/write-ahead-log.js';
+import { ERROR_CODES } from '../../../../../src/history/error-codes.js';
 import type { Body } from '../../../../../src/hosts/node-api/message.js';
 import type { NodeContext } from '../../../../../src/hosts/node-api/program.js';
 import { sum } from '../../../../../src/support/numbers.js';
@@ -28,9 +29,12 @@ interface Entry {
 }
 
 const ENTRIES_PER_MESSAGE = 200;
+/** An endless timer that is faster only makes the simulation of long outages slow. */
+const MIN_TICK_MS = 200;
+const FORWARD_TIMEOUT_MS = 1000;
 
 export const startReplica: StartService = (node, system, balances) => {
-  const { architecture, sabotage, timerMs } = system;
+  const { architecture, sabotage, timerMs, follower, replication } = system;
   const hasCopies = architecture === 'replicas' || architecture === 'causal';
   const log = openLog(node, system, balances);
   const send = (dest: string, body: Body) => log.whenDurable(() => node.send(dest, body));
@@ -39,7 +43,7 @@ export const startReplica: StartService = (node, system, balances) => {
     mayLose ? repeatUntil(node, timerMs, isDone, action) : action();
   const forwarded = new Map<string, (outcome: Outcome) => void>();
   const acknowledged = new Map(node.peers.map((peer) => [peer, 0]));
-  let waiting: { token: Clock; resume: () => void }[] = [];
+  let waiting: { isReady: () => boolean; resume: () => void }[] = [];
   let isFlushPlanned = false;
 
   function ownerOf(command: Command): string {
@@ -53,16 +57,40 @@ export const startReplica: StartService = (node, system, balances) => {
     const outcome = log.execute(command);
     const token = { ...command.token };
     for (const [origin, count] of Object.entries(log.clock)) token[origin] = Math.max(token[origin] ?? 0, count);
-    log.whenDurable(() => respond({ ...outcome, token }));
-    if (!isRead(command.kind)) planFlush();
+    const reply = () => log.whenDurable(() => respond({ ...outcome, token }));
+    if (!hasCopies || isRead(command.kind)) return reply();
+    if (replication === 'synchronous') {
+      const count = log.own.length;
+      waitUntil(() => acknowledged.values().every((one) => one >= count), reply);
+      return flush();
+    }
+    reply();
+    if (replication === 'delayed') planFlush();
+  }
+
+  function waitUntil(isReady: () => boolean, resume: () => void): void {
+    waiting.push({ isReady, resume });
+  }
+
+  function resumeWaiting(): void {
+    const ready = waiting.filter(({ isReady }) => isReady());
+    waiting = waiting.filter((one) => !ready.includes(one));
+    for (const { resume } of ready) resume();
+  }
+
+  const flush = () => node.peers.forEach(flushTo);
+
+  function tick(): void {
+    for (const peer of node.peers) sendEntries(peer, 0);
+    node.after(Math.max(timerMs, MIN_TICK_MS), tick);
   }
 
   function planFlush(): void {
-    if (!hasCopies || isFlushPlanned) return;
+    if (isFlushPlanned) return;
     isFlushPlanned = true;
     node.after(timerMs, () => {
       isFlushPlanned = false;
-      for (const peer of node.peers) flushTo(peer);
+      flush();
     });
   }
 
@@ -70,11 +98,11 @@ export const startReplica: StartService = (node, system, balances) => {
   const flushes = new Map<string, { count: number }>();
 
   function flushTo(peer: string): void {
-    const flush = { count: log.own.length };
+    const latest = { count: log.own.length };
     let start = flushes.get(peer)?.count ?? 0;
-    flushes.set(peer, flush);
+    flushes.set(peer, latest);
     sendUntil(
-      () => flushes.get(peer) !== flush || acknowledged.get(peer)! >= flush.count,
+      () => flushes.get(peer) !== latest || acknowledged.get(peer)! >= latest.count,
       () => {
         sendEntries(peer, start);
         start = 0;
@@ -92,7 +120,10 @@ export const startReplica: StartService = (node, system, balances) => {
     if (owner !== node.id) return forward(owner, command, respond);
     const { token = {} } = command;
     if (!hasCopies || sabotage === 'ignores the session' || log.covers(token)) return executeHere(command, respond);
-    waiting.push({ token, resume: () => executeHere(command, respond) });
+    waitUntil(
+      () => log.covers(token),
+      () => executeHere(command, respond),
+    );
     sendUntil(
       () => log.covers(token),
       () => {
@@ -102,6 +133,7 @@ export const startReplica: StartService = (node, system, balances) => {
   }
 
   function forward(owner: string, command: Command, respond: (outcome: Outcome) => void): void {
+    if (follower === 'refuses') return respond({ code: ERROR_CODES.temporarilyUnavailable.code });
     forwarded.set(command.id, respond);
     sendUntil(
       () => !forwarded.has(command.id),
@@ -109,9 +141,12 @@ export const startReplica: StartService = (node, system, balances) => {
     );
     if (sabotage === 'has a split brain')
       node.after(GIVE_UP_MS, () => forwarded.delete(command.id) && executeHere(command, respond));
+    if (follower === 'gives up')
+      node.after(FORWARD_TIMEOUT_MS, () => forwarded.delete(command.id) && respond({ code: ERROR_CODES.timeout.code }));
   }
 
-  if (log.own.length > 0) planFlush();
+  if (hasCopies && replication === 'periodic') tick();
+  else if (hasCopies && log.own.length > 0) planFlush();
   return {
     execute,
     handlers: {
@@ -127,12 +162,12 @@ export const startReplica: StartService = (node, system, balances) => {
       entries({ src, body }) {
         log.receive(body.entries as Entry[]);
         send(src, { type: 'acknowledge', count: log.clock[src] ?? 0 });
-        const ready = waiting.filter(({ token }) => log.covers(token));
-        waiting = waiting.filter((one) => !ready.includes(one));
-        for (const { resume } of ready) resume();
+        resumeWaiting();
       },
-      acknowledge: ({ src, body }) =>
-        void acknowledged.set(src, Math.max(acknowledged.get(src)!, body.count as number)),
+      acknowledge({ src, body }) {
+        acknowledged.set(src, Math.max(acknowledged.get(src)!, body.count as number));
+        resumeWaiting();
+      },
     },
   };
 };

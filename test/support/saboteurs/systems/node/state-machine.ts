@@ -1,3 +1,4 @@
+import { ERROR_CODES } from '../../../../../src/history/error-codes.js';
 import { type Blueprint, type Fields, isRead } from '../blueprint.js';
 import type { Command, Outcome } from './service.js';
 
@@ -8,8 +9,6 @@ export type StateMachine = (command: Command, stamp?: string) => Outcome;
 const PERIOD = 7;
 /** The number of updates after which a key stays locked. */
 const LOCKING_UPDATE = 12;
-const CONFLICT = 30;
-const NO_SUCH_KEY = 20;
 
 export function createStateMachine(system: Blueprint, balances: Record<string, number>): StateMachine {
   const { sabotage, has, architecture } = system;
@@ -23,7 +22,7 @@ export function createStateMachine(system: Blueprint, balances: Record<string, n
   function update(command: Command, stamp: string | undefined): Outcome {
     const isHit = ++updates % PERIOD === 0;
     if (sabotage === 'leaves a key locked' && updates === LOCKING_UPDATE) lockedKey = keyOf(command);
-    if (lockedKey === keyOf(command)) return { code: CONFLICT };
+    if (lockedKey === keyOf(command)) return { code: ERROR_CODES.txnConflict.code };
     if (sabotage === 'applies an update twice' && isHit) execute(command, stamp, true);
     const isKept = sabotage !== 'stores nothing' && !(sabotage === 'drops an update' && isHit);
     return execute(command, stamp, isKept);
@@ -95,10 +94,7 @@ function executeOnLedger(
   return { fields: { result: overdraws ? 'refused' : 'applied' } };
 }
 
-export function listLegs(
-  kind: string,
-  { legs, from, to, account, amount }: Fields,
-): { account: string; change: number }[] {
+function listLegs(kind: string, { legs, from, to, account, amount }: Fields): { account: string; change: number }[] {
   if (kind === 'post') return legs;
   if (kind !== 'transfer') return [{ account, change: kind === 'deposit' ? amount : -amount }];
   return [
@@ -134,7 +130,7 @@ function executeOnStore(system: Blueprint, { kind, args }: Command, get: Get, ch
       return { fields: { ops: args.ops.map((step: unknown[]) => executeStep(step, get, changes)) } };
   }
   if (data === 'set' || data === 'counter') return { fields: { value: old ?? (data === 'set' ? [] : 0) } };
-  return old === null && has.missingKeyError ? { code: NO_SUCH_KEY } : { fields: { value: old } };
+  return old === null && has.missingKeyError ? { code: ERROR_CODES.keyDoesNotExist.code } : { fields: { value: old } };
 }
 
 function executeStep([f, key, value]: unknown[], get: Get, changes: Map<unknown, unknown>): unknown[] {

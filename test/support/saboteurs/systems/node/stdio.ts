@@ -1,5 +1,6 @@
 import { createInterface } from 'node:readline';
 import type { Message } from '../../../../../src/hosts/node-api/message.js';
+import { toRawJson } from '../../../../../src/support/exact-numbers.js';
 import type { Blueprint, Fields } from '../blueprint.js';
 import { getPath, setPath } from './names.js';
 import type { Clock } from './service.js';
@@ -7,9 +8,6 @@ import { type Program, startStandalone } from './standalone.js';
 
 /** With large tokens, each count in a session token has this much added, like a time in nanoseconds. */
 const TOKEN_BASE = 2n ** 60n;
-
-/** JSON.rawJSON and the reviver's source text are missing from TypeScript's library. */
-const json = JSON as Fields;
 
 export function serve(program: Program, system: Blueprint): void {
   const { session, has, seen: seenAt, initDelayMs } = system;
@@ -19,7 +17,7 @@ export function serve(program: Program, system: Blueprint): void {
   function write(line: Fields): void {
     const token: Clock | undefined = session && has.largeTokens ? getPath(line, `body.${session}`) : undefined;
     if (token !== undefined) {
-      const entries = Object.entries(token).map(([id, count]) => [id, json.rawJSON(`${TOKEN_BASE + BigInt(count)}`)]);
+      const entries = Object.entries(token).map(([id, count]) => [id, toRawJson(`${TOKEN_BASE + BigInt(count)}`)]);
       setPath(line.body, session!, Object.fromEntries(entries));
     }
     console.log(JSON.stringify({ ...line, seen }));
@@ -39,13 +37,13 @@ export function serve(program: Program, system: Blueprint): void {
   }
 
   createInterface({ input: process.stdin }).on('line', (line) => {
-    const message = has.largeTokens ? json.parse(line, reviveCount) : JSON.parse(line);
+    const message = has.largeTokens ? JSON.parse(line, reviveCount) : JSON.parse(line);
     if (message.body.type !== 'init') receive(message);
     else if (initDelayMs > 0) setTimeout(initialize, initDelayMs, message);
     else initialize(message);
   });
 }
 
-function reviveCount(_key: string, value: unknown, { source }: { source?: string }): unknown {
-  return typeof value === 'number' && value > 2 ** 59 ? Number(BigInt(source!) - TOKEN_BASE) : value;
+function reviveCount(_key: string, value: unknown, context?: { source: string }): unknown {
+  return typeof value === 'number' && value > 2 ** 59 ? Number(BigInt(context!.source) - TOKEN_BASE) : value;
 }
