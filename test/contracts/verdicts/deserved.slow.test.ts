@@ -86,13 +86,13 @@ describe('a check that was not exercised', () => {
     scenario: { nodes: { count: 1 }, steps: [{ put: { value: 1 } }, 'get'] },
     rules: { 'idle.mjs': "export const always = { never: ({ type }) => { if (type === 'delete') assert(false); } };" },
   });
-  // With `--for`, no generated search follows the scenarios.
+  // With `--first`, no generated search follows the scenarios.
   test.each<[string, Project, number]>([
     ['has nothing to examine', listing('./idle.mjs'), 3],
     ['is optional', listing({ './idle.mjs': { optional: true } }), 0],
   ])('in any run of a suite, because it %s, gives its exit code', (_, project, code) =>
     inProject(project, async ({ paths }) => {
-      const result = await runCli(['conform', paths.system, '--sim', '--for', '1h', '--out', paths.out, '--jobs', '1']);
+      const result = await runCli(['conform', paths.system, '--sim', '--first', '99', '--out', paths.out, '--jobs', '1']);
       expect([
         result.code,
         (result.out + result.err).replace(/\s+/g, ' ').includes('no run of the suite shows'),

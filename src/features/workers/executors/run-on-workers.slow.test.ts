@@ -112,8 +112,8 @@ async function conform(...flags: string[]) {
 testOnServer('conform on a worker gives the results and files of a local run', async () => {
   const servers = await startCluster();
   const remote = await conform('--workers', servers.url);
-  // Like --workers, --for leaves out the generated search.
-  expect(remote).toEqual(await conform('--jobs', '1', '--for', '1h'));
+  // Like --workers, --first leaves out the generated search.
+  expect(remote).toEqual(await conform('--jobs', '1', '--first', '99'));
   expect(remote.baseline).toMatch(/^crash: protocol\/died\b.*^overlap: mutual-exclusion\/overlap$/ms);
   expect(remote.json.conformance.scenarios).toMatchObject({ total: 11, passed: 9 });
   expect(remote.history).toContain('"seal":true');
