@@ -109,10 +109,11 @@ export function chooseOperations(
     return {
       kind,
       name,
-      ...(choices.chance('own types', 0.2) && {
-        request: name.toUpperCase(),
-        replyType: isRead(kind) ? 'DATA' : 'DONE',
-      }),
+      ...(kind !== 'work' &&
+        choices.chance('own types', 0.2) && {
+          request: name.toUpperCase(),
+          replyType: isRead(kind) ? 'DATA' : 'DONE',
+        }),
       rename: Object.fromEntries(renamed.map((field) => [field, OWN_FIELDS[field]![naming === 'own' ? 0 : 1]!])),
       args,
       ...(hasWords && { words: { applied: 'booked', refused: 'insufficient' } }),
