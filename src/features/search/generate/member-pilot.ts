@@ -1,4 +1,6 @@
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
+import { isAnsweredByNode } from '../../../../checkers/analysis/node-answers.js';
+import { operationClassesOf } from '../../../../checkers/analysis/operation-classes.js';
 import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
 import { workloadStartTime } from '../../../../checkers/analysis/workload-start.js';
 import type { History } from '../../../history/history.js';
@@ -65,7 +67,31 @@ export async function measureMemberProfile(
     ...(isolation && { failoverLines: countFailoverLines([calmRun, isolation].flatMap(listMemberLogs)) }),
     answeredShare: 1 / Math.round(1 / measureOperations(calm).answeredShare),
     ...(scaleMs && { scaleMs }),
+    ...(!hasLeader && allowForWarmUp(assumed, calm)),
   };
+}
+
+/** Returns whether the first request after `given` was turned away, as by a service that listens before it serves. */
+export function beginsUnavailable(log: History): boolean {
+  const { invoke, isGiven } = clientOperationsOf(log);
+  const first = invoke.findIndex((_, i) => !isGiven(i));
+  return first >= 0 && operationClassesOf(log)[first].cause === 'unavailable';
+}
+
+/**
+ * Returns what a profile needs for a service that turns requests away after it has started. `log` is a run that has waited for service.
+ * The time counts from the start of the members, because a restarted one needs it again.
+ */
+export function allowForWarmUp({ shape }: SystemProfile, log: History): Partial<SystemProfile> {
+  if (!beginsUnavailable(log)) return {};
+  const { invoke, args, isGiven } = clientOperationsOf(log);
+  const wasAnswered = (i: number) =>
+    !isGiven(i) && isAnsweredByNode(log, i) && operationClassesOf(log)[i].cause !== 'unavailable';
+  const first = invoke.findIndex((_, i) => !isGiven(i));
+  const served = invoke.findIndex((_, i) => args(i).do === args(first).do && wasAnswered(i));
+  if (served < 0) return {};
+  const warmUpMs = 1000 * Math.ceil(log.time[invoke[served]] / 1e9);
+  return { warmUpMs, shape: { ...shape, patienceMs: shape.patienceMs! + warmUpMs } };
 }
 
 /** A shorter time between two events may be filled with the work of a request. */

@@ -1,6 +1,7 @@
 import { USER_ARGUMENT } from '../../../history/event.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
-import { accountsInArguments } from '../../../run/clients/operation.js';
+import { listReferences } from '../../../history/references.js';
+import { listReadsOfUpdate } from '../../../run/drivers/read-back.js';
 import { listScriptedOperations } from '../../search/scripts/lone-scripts.js';
 import type { ScriptContext } from '../../search/scripts/script-context.js';
 import { chooseMembers, createScriptWriter, mayChangeMember } from '../../search/scripts/script-writer.js';
@@ -29,25 +30,22 @@ export function scriptClosingReads(inputs: ScriptContext, entries: readonly obje
   const sent = listRequests(entries);
   const lastClient = Math.max(0, ...sent.map(({ client }) => Number(client.slice(1))));
 
-  /** Returns the arguments with which `read` shows the key or the accounts of an update. */
-  function listArguments(read: string, update: ScriptRequest): Arguments[] {
+  function listReads(update: ScriptRequest) {
     const name = operationOfRequest(update);
     const written: Arguments = Object(update.do)[name] ?? {};
-    const { users } = operations[read];
-    const args = drawArguments(read, update.at, update.client).args;
-    if (users) args[USER_ARGUMENT] = users.find((user) => user === written[USER_ARGUMENT]) ?? users[0];
-    if ('key' in args && typeof written.key === typeof args.key) args.key = written.key;
-    const accounts = 'account' in args ? accountsInArguments(operations[name], written) : [];
-    return accounts.length > 0 ? accounts.map((account) => ({ ...args, account })) : [args];
+    return listReadsOfUpdate(operations, reads, { name, arguments: written }).map(
+      ({ name: read, arguments: subject }) => {
+        const { users } = operations[read];
+        const user = users && { [USER_ARGUMENT]: users.find((one) => one === written[USER_ARGUMENT]) ?? users[0] };
+        return { read, args: { ...drawArguments(read, update.at, update.client).args, ...user, ...subject }, update };
+      },
+    );
   }
 
   const wanted = sent
     .filter((request) => updates.includes(operationOfRequest(request)))
-    .flatMap((update) =>
-      reads
-        .filter((read) => !operations[read].references?.length)
-        .flatMap((read) => listArguments(read, update).map((args) => ({ read, args, update }))),
-    );
+    .flatMap(listReads)
+    .filter(({ args }) => listReferences(args).length === 0);
   const inSession = wanted.flatMap(({ read, args, update: { client, at } }) =>
     [at, ...(mayChangeMember(inputs) ? members : [])].map((member) => address(read, args, member, client)),
   );

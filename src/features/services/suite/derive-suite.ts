@@ -2,8 +2,9 @@ import type { Scenario } from '../../../scenario/scenario.js';
 import { membersOf } from '../../clusters/members/section.js';
 import { hasServerGroup, whyNoProxies } from '../../clusters/setup/proxy-use.js';
 import { toDuration } from '../../search/generate/draws.js';
+import { allowForWarmUp, beginsUnavailable } from '../../search/generate/member-pilot.js';
 import { listScriptedOperations, scriptEachAlone } from '../../search/scripts/lone-scripts.js';
-import { scriptAllInTurn } from '../observe/operation-scripts.js';
+import { listSentOperations, scriptAllInTurn } from '../observe/operation-scripts.js';
 import type { ScriptRecorder } from '../observe/recordings.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';
 import { type ObservedService, observeService, type ServiceModel } from '../observe/service-model.js';
@@ -53,7 +54,9 @@ const CONCURRENT_LOAD = { clientsPerMember: 3, gapMs: 3, maxOperations: 60 };
  *   no rules, and tracing was tried but has failed       one scenario that shows the failure
  *   otherwise                                            the scenarios for rules, and then any of the comparison
  */
-export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Promise<DerivedSuite> {
+export async function deriveSuite(given: SuiteInputs, trace: ScriptTracer): Promise<DerivedSuite> {
+  // The first trace may add a warm-up to the profile.
+  const inputs = { ...given, profile: { ...given.profile } };
   const { pilot, setup, profile } = inputs;
   // `alone` means that the comparison is the only safety check, and `added` that it runs beside the user's rules.
   const comparison = chooseComparisonUse(pilot, inputs.hasAddedCheckers);
@@ -76,8 +79,7 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
   };
   const whyNoTraffic = explainMissingTraffic(pilot, isCompared);
   const seesTraffic = whyNoTraffic === undefined;
-  const record: ScriptRecorder = (title, entries, settings) =>
-    trace(createSuiteScenario(inputs, title, title, { steps: entries }).scenario, settings);
+  const record = createRecorder(inputs, trace, hasLeader);
   // A dry run shows the user how each operation replies. That needs no traffic, so the requests are sent anyway.
   if (!seesTraffic && inputs.isDryRun) await observeService(tracing, record);
   const observed = seesTraffic ? await observeService(tracing, record) : skipObservation(whyNoTraffic, isCompared);
@@ -185,6 +187,26 @@ async function scriptForRules(
       ...(holds?.omissions ?? []),
       ...(recoveries?.omissions ?? []),
     ],
+  };
+}
+
+/**
+ * Returns the function that records a script. If the service turns away the very first request, this measures how long it warms up, and adds
+ * that to `inputs.profile`, so that this script and all later scenarios wait. Shared members have long been running, a follower turns requests
+ * away for good, and in real time every scenario would pay for the wait.
+ */
+function createRecorder(inputs: SuiteInputs, trace: ScriptTracer, hasLeader: boolean): ScriptRecorder {
+  const record: ScriptRecorder = (title, entries, settings) =>
+    trace(createSuiteScenario(inputs, title, title, { steps: entries }).scenario, settings);
+  let mayWarmUp = inputs.pilot.host === 'sim' && !inputs.sharesMembers && !hasLeader;
+  return async (title, entries, settings) => {
+    const run = await record(title, entries, settings);
+    if (!mayWarmUp || run === undefined || listSentOperations(entries).length === 0) return run;
+    mayWarmUp = false;
+    const waited =
+      beginsUnavailable(run.log) && (await record('warm-up', [{ until: 'serving' }], { isOptional: true }));
+    if (waited) Object.assign(inputs.profile, allowForWarmUp(inputs.profile, waited.log));
+    return inputs.profile.warmUpMs === undefined ? run : record(title, entries, settings);
   };
 }
 

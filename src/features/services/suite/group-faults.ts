@@ -3,7 +3,7 @@ import { nameMembersByGroup } from '../../clusters/adapter/api/members.js';
 import { membersOf } from '../../clusters/members/section.js';
 import { toDuration } from '../../search/generate/draws.js';
 import type { FaultEntry } from '../../search/generate/ingredient.js';
-import { restrictSerialOperations, thinkTimeFor } from '../../search/generate/load.js';
+import { hasFinalRead, restrictSerialOperations, thinkTimeFor } from '../../search/generate/load.js';
 import { createSuiteScenario, type DerivedScenario, isToleratedAt, type SuiteInputs } from './suite.js';
 
 /**
@@ -122,8 +122,14 @@ export function chooseLoad(
   // operations after the faults. `route` says whether a client may send each request to any member, or stays with its own.
   const load = { clients, think: thinkTimeFor(gapMs * clients), mix: pilot.workload!.mix, calm: 'all' };
   const route = setup.anyNode ? 'any' : 'own';
+  // A final read shows each replica's state, but not to the session that wrote it.
+  const ending = (setup.anyNode || !hasFinalRead(pilot)) && { readBack: true };
   // Some operations are safe only if each sees all earlier ones. They are removed from a load that cannot guarantee that.
-  return restrictSerialOperations({ ...load, route, ...(setup.amount && { amount: setup.amount }) }, setup, hasFaults);
+  return restrictSerialOperations(
+    { ...load, ...ending, route, ...(setup.amount && { amount: setup.amount }) },
+    setup,
+    hasFaults,
+  );
 }
 
 /**

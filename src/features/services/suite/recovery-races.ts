@@ -189,13 +189,11 @@ function scriptRivals(context: RecoveryContext, recovery: Recovery, step: WireSt
   ];
 }
 
-/** Outlasts late work and the lease of a job. The first entry is the last wait of any script. */
-export function scriptLongWait({ model }: RecoveryContext): object[] {
+/** Outlasts late work, the lease of a job and the warm-up of a restarted member. The first entry is the last wait of any script. */
+export function scriptLongWait({ inputs, model }: RecoveryContext): object[] {
   const leaseWaitMs = model.leaseWaitMs - parseDuration(model.waits.last)! / 1e6;
-  return [
-    { wait: model.waits.last },
-    ...(model.leaseMs > 0 && leaseWaitMs > 0 ? [{ wait: toDuration(leaseWaitMs) }] : []),
-  ];
+  const furtherMs = Math.max(model.leaseMs > 0 ? leaseWaitMs : 0, inputs.profile.warmUpMs ?? 0);
+  return [{ wait: model.waits.last }, ...(furtherMs > 0 ? [{ wait: toDuration(furtherMs) }] : [])];
 }
 
 /** The second fault may hit the first request, and the next may time out while it recovers. The third shows that the service works. */

@@ -92,7 +92,8 @@ export function faultEachStep(
     // A queue redelivers the job of a crashed worker when its lease expires. The script's own last wait counts toward that.
     const leaseWaitMs = step.isLeased ? model.leaseWaitMs - parseDuration(model.waits.last)! / 1e6 : 0;
     return step.faults.map(({ kind, member, title, toFaultEntry }) => {
-      const entries = scriptFault(inputs, step.script, member, leaseWaitMs, model.idle.isRealTime);
+      const warmUpMs = (kind !== 'lose-reply' && inputs.profile.warmUpMs) || 0;
+      const entries = scriptFault(inputs, step.script, member, Math.max(leaseWaitMs, warmUpMs), model.idle.isRealTime);
       const distinctTitle = makeDistinct(`${operation}: ${title}`);
       const script = { name: `${kind} ${name}`, title: distinctTitle, entries, faults: [toFaultEntry()] };
       return { ...createScriptScenario(inputs, scripts, script, model.leaseMs), step: id };
@@ -102,21 +103,21 @@ export function faultEachStep(
 }
 
 /**
- * Extends a script for a fault at `member`. It waits for a leased job to be retried. Unless a final read will do so, it then sends
+ * Extends a script for a fault at `member`. It waits for a leased job to be retried, or a restarted member to warm up. Unless a final read will do so, it then sends
  * requests that show whether the service works again.
  */
 function scriptFault(
   { pilot }: SuiteInputs,
   script: FoundStep['script'],
   member: string,
-  leaseWaitMs: number,
+  waitMs: number,
   isRealTime: boolean | undefined,
 ): object[] {
   const paced = script.entries.flatMap((one) => (isRealTime && 'wait' in one ? [one, { until: 'settled' }] : one));
-  const leaseWait = leaseWaitMs > 0 ? [{ wait: toDuration(leaseWaitMs) }] : [];
+  const wait = waitMs > 0 ? [{ wait: toDuration(waitMs) }] : [];
   // A member of a group, such as a database, serves no clients.
   const probed = createGroupLookup(pilot)(member) ? pilot.nodes[0].id : member;
-  return [...paced, ...leaseWait, ...(hasFinalRead(pilot) ? [] : script.probe!(probed))];
+  return [...paced, ...wait, ...(hasFinalRead(pilot) ? [] : script.probe!(probed))];
 }
 
 /** A repeated request shows work that is done twice, but hides work that is lost. So a crash is also tried without it. */

@@ -1,8 +1,10 @@
 import type { SearchSetup } from '../../../banks/system/system.js';
 import type { FaultKind } from '../../../history/fault-kinds.js';
+import { parseDuration } from '../../../hosts/node-api/duration.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { truncateText } from '../../../support/format-text.js';
 import { listSparedMembers } from '../../clusters/members/section.js';
+import { toDuration } from '../../search/generate/draws.js';
 import { selectFaultKinds } from '../../search/generate/fault-model.js';
 import { chooseRequirements } from '../../search/generate/generate.js';
 import type { SystemProfile } from '../../search/generate/profile.js';
@@ -95,6 +97,8 @@ export interface SuiteInputs {
 /** Runs a scenario's steps and captures their traffic. Returns undefined if the run did not reach their end. */
 export type ScriptTracer = (scenario: Scenario, settings?: TraceSettings) => Promise<TracedRun | undefined>;
 
+type ScenarioFields = Record<string, unknown>;
+
 /** The longest title of a derived scenario, in characters. */
 export const MAX_DERIVED_TITLE = 200;
 
@@ -106,7 +110,7 @@ export function createSuiteScenario(
   inputs: SuiteInputs,
   name: string,
   title: string,
-  fields: object,
+  fields: ScenarioFields,
   extraPatienceMs = 0,
 ): DerivedScenario {
   const { pilot, setup } = inputs;
@@ -114,11 +118,24 @@ export function createSuiteScenario(
     scenario: truncateText(title, MAX_DERIVED_TITLE),
     seed: 1,
     config: setup.config,
-    ...fields,
+    ...delayUntilServing(fields, inputs.profile),
     // This gives the keys `limits` and `checks`. It adds `backoffMs` to `limits.patience`, whatever the reason for the delay is.
     ...chooseRequirements(inputs, { backoffMs: extraPatienceMs }),
   });
   return { name, scenario };
+}
+
+/** Lets a scenario wait for a service that warms up. The wait joins its first step, because traces identify steps by their positions. */
+function delayUntilServing(fields: ScenarioFields, { warmUpMs }: SystemProfile): ScenarioFields {
+  if (warmUpMs === undefined) return fields;
+  if (fields.workload) return { ...fields, workload: { ...fields.workload, awaitService: true } };
+  const [first = { wait: '0ms' }, ...rest] = (fields.steps ?? []) as ScenarioFields[];
+  const extend = (span: unknown) => toDuration(warmUpMs + (parseDuration(span) ?? 0) / 1e6);
+  const requests = (first.together ?? [first]) as ScenarioFields[];
+  const delayed = first.wait
+    ? { wait: extend(first.wait) }
+    : { together: requests.map((request) => ({ ...request, after: extend(request.after) })) };
+  return { ...fields, steps: [delayed, ...rest] };
 }
 
 /** Returns the scenario of a script for the user's checks, which ends by reading what it has written. */
