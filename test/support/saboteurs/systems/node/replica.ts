@@ -37,7 +37,7 @@ export const startReplica: StartService = (node, system, balances) => {
   const { architecture, sabotage, timerMs, follower, replication } = system;
   const hasCopies = architecture === 'replicas' || architecture === 'causal';
   const log = openLog(node, system, balances);
-  const send = (dest: string, body: Body) => log.whenDurable(() => node.send(dest, body));
+  const send = (dest: string, body: Body) => log.whenDurable(() => isAlone || node.send(dest, body));
   const mayLose = system.tolerates.loss === true || system.tolerates.crashes === true;
   const sendUntil = (isDone: () => boolean, action: () => void) =>
     mayLose ? repeatUntil(node, timerMs, isDone, action) : action();
@@ -45,9 +45,11 @@ export const startReplica: StartService = (node, system, balances) => {
   const acknowledged = new Map(node.peers.map((peer) => [peer, 0]));
   let waiting: { isReady: () => boolean; resume: () => void }[] = [];
   let isFlushPlanned = false;
+  /** Whether the node has taken over, with the sabotage "has a split brain". It then never speaks to the others again. */
+  let isAlone = false;
 
   function ownerOf(command: Command): string {
-    if (architecture === 'causal' || (hasCopies && isRead(command.kind))) return node.id;
+    if (isAlone || architecture === 'causal' || (hasCopies && isRead(command.kind))) return node.id;
     const nodes = listNodes(node);
     const hash = architecture === 'shards' ? sum([...keyOf(command)].map((letter) => letter.codePointAt(0)!)) : 0;
     return nodes[hash % nodes.length]!;
@@ -58,7 +60,7 @@ export const startReplica: StartService = (node, system, balances) => {
     const token = { ...command.token };
     for (const [origin, count] of Object.entries(log.clock)) token[origin] = Math.max(token[origin] ?? 0, count);
     const reply = () => log.whenDurable(() => respond({ ...outcome, token }));
-    if (!hasCopies || isRead(command.kind)) return reply();
+    if (!hasCopies || isAlone || isRead(command.kind)) return reply();
     if (replication === 'synchronous') {
       const count = log.own.length;
       waitUntil(() => acknowledged.values().every((one) => one >= count), reply);
@@ -119,7 +121,8 @@ export const startReplica: StartService = (node, system, balances) => {
     const owner = ownerOf(command);
     if (owner !== node.id) return forward(owner, command, respond);
     const { token = {} } = command;
-    if (!hasCopies || sabotage === 'ignores the session' || log.covers(token)) return executeHere(command, respond);
+    if (!hasCopies || isAlone || sabotage === 'ignores the session' || log.covers(token))
+      return executeHere(command, respond);
     waitUntil(
       () => log.covers(token),
       () => executeHere(command, respond),
@@ -140,7 +143,11 @@ export const startReplica: StartService = (node, system, balances) => {
       () => send(owner, { type: 'forward', command }),
     );
     if (sabotage === 'has a split brain')
-      node.after(GIVE_UP_MS, () => forwarded.delete(command.id) && executeHere(command, respond));
+      node.after(GIVE_UP_MS, () => {
+        if (!forwarded.delete(command.id)) return;
+        isAlone = true;
+        executeHere(command, respond);
+      });
     if (follower === 'gives up')
       node.after(FORWARD_TIMEOUT_MS, () => forwarded.delete(command.id) && respond({ code: ERROR_CODES.timeout.code }));
   }
