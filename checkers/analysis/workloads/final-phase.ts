@@ -6,6 +6,8 @@ import { findUntoleratedFault, whyNoFinalState } from '../../core/preconditions.
 import type { UncheckedCode } from '../../core/verdict.js';
 import { askedNodeOf } from '../asked-members.js';
 import { nodeAt } from '../incarnations.js';
+import { isSentElsewhere } from '../node-answers.js';
+import { clientOperationsOf } from '../operations.js';
 import type { WorkloadObject } from './objects.js';
 
 /** The reads that show the state in which an eventually consistent object ended. */
@@ -57,9 +59,18 @@ export function findFinalPhase(history: History, { log, operations, ofKey }: Wor
   if (reads.length === 0) return { reads, hadTime, gap: `no final read${ofKey} succeeded after the last add` };
   // Jepsen retries a failed read under a new process number, so any later success may be the retry.
   const lastSuccess = reads.at(-1)!.invoke;
-  const unanswered = attempts.find(({ outcome, end }) => outcome !== 'ok' && (end < 0 || end > lastSuccess));
+  const unanswered = attempts.find(
+    (read) => read.outcome !== 'ok' && (read.end < 0 || read.end > lastSuccess) && !isAtFollower(history, read),
+  );
   if (unanswered === undefined || hadTime === 'no') return { reads, hadTime };
   return { reads, hadTime, gap: `the final read${ofKey} by ${readerOf(history, unanswered)} did not succeed` };
+}
+
+/** A node that leaves all reads to another one has no state of its own to show. */
+function isAtFollower(history: History, { invoke }: WorkloadOperation): boolean {
+  return (
+    history.header.host !== 'import' && isSentElsewhere(history, clientOperationsOf(history).invoke.indexOf(invoke))
+  );
 }
 
 /** The harness reads every node, and each of those reads counts. */
