@@ -159,7 +159,7 @@ const hostile = (behavior: string) => ({
 const NODE_LIMITS: Record<string, LimitRow> = {
   'node: 1 MiB in a message': node('1048576', 4, hostile('large')),
   'node: 64 levels in a message': node('64', 4, hostile('depth')),
-  'node: 8 MiB for the broker': node('misbehaved', 1, hostile('enormous')),
+  'node: 8 MiB for the broker': node('payload', 4, hostile('enormous')),
   'node: messages to other nodes': node('limits', 4, hostile('flood')),
   'node: local events': node('limits', 4, hostile('batchFlood')),
   'node: 100 forbidden subjects': node('misbehaved', 1, hostile('hammer')),

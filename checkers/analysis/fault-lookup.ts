@@ -37,6 +37,7 @@ function createLookup(history: History, harmless: ReadonlySet<number>): (from: n
   const last = new Int32Array(length);
   const active = new Set<number>();
   const lateArrivals = findLateArrivals(history, harmless);
+  const readyAt = findRestarts(history);
   let latest = -1;
   let lastArrival = -1;
   for (let row = 0; row < length; row++) {
@@ -46,10 +47,23 @@ function createLookup(history: History, harmless: ReadonlySet<number>): (from: n
     if (isFault && k === 'begin') active.add(seq[row]);
     else if (isFault && k === 'end') active.delete(seq[row]);
     if (isFault) lastArrival = Math.max(lastArrival, lateArrivals.get(row) ?? -1);
+    if (v === 'run') lastArrival = Math.max(lastArrival, readyAt.get(row) ?? -1);
     if (row <= lastArrival) latest = row;
     last[row] = active.size > 0 ? row : latest;
   }
   return (from, to) => last[to] > from;
+}
+
+/** A restart lasts until the node is ready. Maps each to the node's reply to `init`. */
+function findRestarts(history: History): Map<number, number> {
+  const { process, processes, type } = history;
+  const restarts = rowsOfKind(history, 'run', 'start').filter((row) => processes[process[row]].life > 1);
+  const ready = history.typeOf('init_ok');
+  const replies =
+    restarts.length === 0 ? [] : rowsOfKind(history, 'relay', 'send').filter((row) => type[row] === ready);
+  return new Map(
+    Array.from(restarts, (start) => [start, replies.find((row) => process[row] === process[start]) ?? -1]),
+  );
 }
 
 /** A delay outlasts its fault. Maps the last event of each to the last delivery of a message that was sent during it. */

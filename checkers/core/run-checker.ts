@@ -1,5 +1,6 @@
 import type { Header } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import { findLateSeen } from '../../src/history/late-seen.js';
 import { inCheckWords, withCheckFields, withOwnFields } from '../../src/history/meaning-view.js';
 import { readPendingWork } from '../../src/history/pending-work.js';
 import { traitsOf } from '../../src/history/traits.js';
@@ -174,6 +175,8 @@ function remedyFor(
     return host === 'import' ? undefined : `remove this check, because it does not apply to ${system}`;
   const kinds = Object.keys(spec.events).join(', ');
   const events = `every node reports its local events${kinds === '' ? '' : ` (${kinds})`}`;
+  if (reason !== 'unsupported' && findLateSeen(history).includes(1))
+    return 'set "seen" before the handler runs, also for init, because it may be one behind';
   if (reason !== 'unsupported') return `this could be checked if ${evidence ?? ORDER_EVIDENCE}`;
   return `this could be checked if ${requestMissingEvents(unjudged) ?? evidence ?? events}`;
 }

@@ -66,3 +66,21 @@ test.each([
   ] as unknown as Verdict[];
   expect(rulesInReportOrder(checks)[0]).toBe(`${expected}/rule`);
 });
+
+test.each(['read-your-writes', 'monotonic-reads'])(
+  'a wrong total leads %s, whenever and wherever that is listed',
+  (checker) => {
+    for (const events of [
+      [3, 40],
+      [60, 70],
+      [95, 99],
+    ]) {
+      const checks = [
+        { checker, violations: [{ rule: 'rule', events }] },
+        { checker: 'money-conservation', violations: [{ rule: 'read-total', events: [50, 90] }] },
+      ] as unknown as Verdict[];
+      for (const listed of [checks, checks.toReversed()])
+        expect(rulesInReportOrder(listed)[0]).toBe('money-conservation/read-total');
+    }
+  },
+);

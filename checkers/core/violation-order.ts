@@ -70,6 +70,7 @@ function withEarliestFirst<Entry extends Found & { name: string }>(ranked: Entry
   if (leader === undefined || rankOf(leader) !== RANKS.other) return ranked;
   const [earliest] = sortByOccurrence(ranked);
   if (earliest.checker === leader.checker || !mayCause(earliest, leader)) return ranked;
+  if (isStaleRead(earliest) && hasWrongTotal(ranked)) return ranked;
   return [earliest, ...ranked.filter((entry) => entry !== earliest)];
 }
 
@@ -87,6 +88,17 @@ function mayCause(first: Found & { name: string }, second: Found & { name: strin
 const BANK_CAUSES = ['snapshot-consistency/torn-read', 'serializability/no-order'];
 const BANK_EFFECTS = ['money-conservation/', 'read-your-writes/', 'monotonic-reads/', 'linearizability/'];
 
+const WRONG_TOTALS = ['money-conservation/read-total', 'money-conservation/total', 'money-conservation/grand-total'];
+
+/** Once money is created or lost, a balance no longer shows which transfers it includes, and any read may look stale. */
+function hasWrongTotal(all: readonly { name: string }[]): boolean {
+  return all.some(({ name }) => WRONG_TOTALS.includes(name));
+}
+
+function isStaleRead({ name }: { name: string }): boolean {
+  return name.startsWith('read-your-writes/') || name.startsWith('monotonic-reads/');
+}
+
 function bankPlaceOf({ name }: { name: string }): number {
   return [...BANK_CAUSES, ...BANK_EFFECTS].findIndex((start) => name.startsWith(start));
 }
@@ -94,7 +106,9 @@ function bankPlaceOf({ name }: { name: string }): number {
 /** Sorts those violations among their own places, if a check that users add behind a bank's defaults has failed. */
 function withBankCausesFirst<Entry extends { name: string }>(all: Entry[]): Entry[] {
   const has = (start: string) => all.some(({ name }) => name.startsWith(start));
-  if (!BANK_CAUSES.some(has) && !(has('read-your-writes/') && has('linearizability/'))) return all;
+  const isMisread =
+    (has('read-your-writes/') && has('linearizability/')) || (all.some(isStaleRead) && hasWrongTotal(all));
+  if (!BANK_CAUSES.some(has) && !isMisread) return all;
   const sorted = all.filter((entry) => bankPlaceOf(entry) >= 0).sort((a, b) => bankPlaceOf(a) - bankPlaceOf(b));
   return all.map((entry) => (bankPlaceOf(entry) < 0 ? entry : sorted.shift()!));
 }

@@ -24,7 +24,7 @@ import {
 import { mayHaveEntered, UNKNOWN_SERVER } from './members.js';
 import { checkPhysicalOverlaps, explainOverlap } from './physical-overlap.js';
 import { formatLock, lockAt, noteUnrepeatedLocks } from './sections.js';
-import { checkTokens, isFencedEvent, tokenAt } from './tokens.js';
+import { checkTokens, isFencedEvent, isFencedResource, lateEntriesOf, tokenAt } from './tokens.js';
 
 /**
  * Checks a lock that changes hands by time, such as a lease or a leadership. No message need lead from one holder to the next,
@@ -80,6 +80,8 @@ function createState(history: History, spec: MutualExclusionSpec) {
     overlaps: [] as LeaseOverlap[],
     /** The nodes whose program never reports entering. */
     silent: nodesNeverReporting(history, spec.enter),
+    /** The leases that had been replaced before their holders entered. */
+    former: new Set<Lease>(),
     renewals: 0,
     handovers: 0,
   });
@@ -99,6 +101,11 @@ function isInside(state: State, lease: Lease, row: number): boolean {
   return lease.left === undefined && isAlive(history, lease.process, row) && history.time[row] < expiryOf(state, lease);
 }
 
+function hasOutlastedLease({ history, spec }: State, grant: number, row: number): boolean {
+  const duration = durationAfter(history, spec, grant);
+  return duration === Infinity || history.time[row] - history.time[grant] >= duration;
+}
+
 function onEnter(state: State, row: number): void {
   const { history, spec } = state;
   const process = history.process[row];
@@ -114,8 +121,15 @@ function onEnter(state: State, row: number): void {
   }
   if (own !== undefined && own.left === undefined) own.abandoned = row;
   const second: Lease = { process, node, lock, request: 0, clock: Number.NaN, entered: row, renewed: row };
+  const late = lateEntriesOf(history).get(row);
+  // Its grant shows that the lease could have run out before the next holder entered.
+  const isFormer = late !== undefined && hasOutlastedLease(state, late.grant, late.replaced);
+  if (isFormer) {
+    second.replaced = late.replaced;
+    state.former.add(second);
+  }
   for (const first of holders.values()) {
-    if (first.node === node) continue;
+    if (first.node === node || isFormer || state.former.has(first)) continue;
     if (first.replaced === undefined) state.handovers++;
     first.replaced ??= row;
     if (isInside(state, first, row))
@@ -176,7 +190,7 @@ function checkGuardedWork(state: State, row: number): void {
   if (held.some(isValid) || (isAnswer && mayHaveEntered(history, row))) return;
   const stale = held.at(-1);
   if (stale !== undefined && !isAnswer && type !== undefined && tokenAt(history, row) !== undefined)
-    return state.qualify(`a former holder sent ${type} with its token, which the receiver is assumed to reject`);
+    return requireFencing(state, row, type);
   if (
     stale?.replaced !== undefined &&
     !hadCertainlyExpired(history, stale, since) &&
@@ -187,6 +201,14 @@ function checkGuardedWork(state: State, row: number): void {
   const latest = stale ?? own.at(-1);
   const lease = latest && { ...latest };
   state.lazyViolation('outside', () => explainLateWork(history, row, lease));
+}
+
+/** A former holder may send its token, because the receiver can reject it. Only the receiver's events show whether it does. */
+function requireFencing({ history, unjudged }: State, row: number, type: string): void {
+  const receiver = history.participants[history.to[row]];
+  if (isFencedResource(history, receiver)) return;
+  const why = `a former holder sent ${type} with its token (event ${row}), and nothing shows whether ${receiver ?? 'the receiver'} rejected it. Let it report each token that it accepts, in an event under guards.events`;
+  unjudged('token', 'ambiguous', why, 'unstated-assumption');
 }
 
 /** A member that is paused, or slow to print, may report its work only after the next holder has entered. */

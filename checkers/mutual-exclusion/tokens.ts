@@ -8,12 +8,15 @@ import { formatIncarnation, nodeAt } from '../analysis/incarnations.js';
 import { isAdapterEvent, mayBeReordered } from '../analysis/member-order.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
 import { type FindingsBuilder, step } from '../core/findings.js';
+import { createGrantFinder } from './grants.js';
 import { formatLock, lockAt } from './sections.js';
 
 /**
  * A fencing token lets a resource reject a holder that does not know that it has been replaced. That takes two things: each
  * holder's token is higher than those of all earlier holders, and the resource never goes back to a lower one. A node counts
  * as a resource if it reports a guarded event with the token of another node.
+ *
+ * Holders are ordered by their grants. One that pauses while its grant is in flight enters late, and is a former holder from the start.
  */
 
 export type Token = number | bigint;
@@ -66,12 +69,57 @@ export function isFencedEvent(history: History, row: number): boolean {
   return fencedEventsOf(history).has(row);
 }
 
+/** The entries into the critical section, each with the send of the message that granted its token, if there is one. */
+const entriesOf = oncePerHistory((history): (TokenUse & { grant: number | undefined })[] => {
+  const { token, enter } = history.header.spec.mutualExclusion!;
+  if (token === undefined) return [];
+  const findGrant = createGrantFinder(history);
+  const previous = new Map<string, TokenUse & { grant: number | undefined }>();
+  return readUses(history, [enter]).map((use) => {
+    const own = previous.get(`${use.node} ${use.lock}`);
+    const grant =
+      use.token === undefined || use.token === own?.token ? undefined : findGrant(use.row, use.token, own?.row);
+    const entry = { ...use, grant: use.token === own?.token ? own?.grant : grant };
+    previous.set(`${use.node} ${use.lock}`, entry);
+    return entry;
+  });
+});
+
+/** A holder that entered after a later one. The fields are the send of its grant, and the later holder's entry. */
+export interface LateEntry {
+  grant: number;
+  replaced: number;
+}
+
+/** The late entries, by their events. */
+export const lateEntriesOf = oncePerHistory((history): ReadonlyMap<number, LateEntry> => {
+  const late = new Map<number, LateEntry>();
+  const latest = new Map<string, TokenUse & { grant: number | undefined }>();
+  for (const entry of entriesOf(history)) {
+    const { row, lock, token, grant = Infinity } = entry;
+    const before = latest.get(lock);
+    if (before !== undefined && token! < before.token! && grant < (before.grant ?? before.row))
+      late.set(row, { grant, replaced: before.row });
+    else if (token !== undefined) latest.set(lock, entry);
+  }
+  return late;
+});
+
+/** Whether the node reports the tokens that it accepts. */
+export function isFencedResource(history: History, node: string): boolean {
+  return fencedEventsOf(history)
+    .values()
+    .some((use) => use.node === node);
+}
+
 /** Rule `token`. Each use is compared with the previous one, so a counter that starts again is reported once. */
 export function checkTokens(findings: FindingsBuilder, spec: MutualExclusionSpec): void {
   if (spec.token === undefined) return;
   const { history } = findings;
   const latest = new Map<string, TokenUse>();
-  for (const use of readUses(history, [spec.enter])) {
+  const reported = new Set<number>();
+  for (const use of entriesOf(history)) {
+    if (lateEntriesOf(history).has(use.row)) continue;
     const before = latest.get(use.lock);
     if (use.token === undefined) {
       findings.unjudged('token', 'unsupported', `the field "${spec.token}" of event ${use.row} is not a number`);
@@ -83,9 +131,42 @@ export function checkTokens(findings: FindingsBuilder, spec: MutualExclusionSpec
     if (use.token < before.token! && mayBeReordered(history, before.row, use.row)) {
       const why = `${before.node} and ${use.node} reported their tokens too close together to be ordered (event ${use.row})`;
       findings.unjudged('token', 'ambiguous', why);
-    } else reportStaleToken(findings, spec, before, use);
+    } else {
+      reportStaleToken(findings, spec, before, use);
+      reported.add(use.row);
+    }
   }
+  checkGrants(findings, spec, reported);
   checkResources(findings, spec);
+}
+
+/** A node that has not got its tokens from elsewhere must grant them in ascending order, and each to one holder. */
+function checkGrants({ history, violation }: FindingsBuilder, spec: MutualExclusionSpec, reported: Set<number>): void {
+  const granted = entriesOf(history)
+    .filter(({ grant }) => grant !== undefined)
+    .sort((a, b) => a.grant! - b.grant!);
+  const latest = new Map<string, (typeof granted)[number]>();
+  let findGrant: ReturnType<typeof createGrantFinder> | undefined;
+  for (const entry of granted) {
+    const grantor = nodeAt(history, entry.grant!);
+    const before = latest.get(`${grantor} ${entry.lock}`) ?? entry;
+    latest.set(`${grantor} ${entry.lock}`, entry);
+    if (
+      entry.token! > before.token! ||
+      entry.node === before.node ||
+      reported.has(entry.row) ||
+      reported.has(before.row)
+    )
+      continue;
+    if ((findGrant ??= createGrantFinder(history))(entry.grant!, entry.token!) !== undefined) continue;
+    violation(
+      'token',
+      `${grantor} granted the critical section${formatLock(entry)} to ${entry.node} with ${spec.token} ${entry.token}, after it had granted ${before.token} to ${before.node}. A fencing token must grow from holder to holder.`,
+      ...[before, entry].map((one) =>
+        step(`${grantor} grants ${spec.token} ${one.token}, with which ${one.node} enters`, one.grant, one.row),
+      ),
+    );
+  }
 }
 
 function reportStaleToken(findings: FindingsBuilder, spec: MutualExclusionSpec, before: TokenUse, use: TokenUse): void {

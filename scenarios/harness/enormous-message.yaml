@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node sends a 9 MiB message. The broker's limit is 8 MiB, so the broker disconnects the node. The scenario expects
-# the violation, so the exit code is 0; without the "expect" line it is 1.
+# A node sends a 9 MiB message. The broker's limit is 8 MiB, so the broker disconnects the node. That limit is
+# Touchstone's, so the run is aborted, and the exit code is 4.
 scenario: node exceeds the broker's payload limit
 system: mutex-ledger
 host: nats
@@ -12,4 +12,3 @@ steps:
   - {client: c1, at: n1, do: balance, expect: ok}
 checks: [protocol]
 limits: {quiet: 100ms, settle: 5s, timeout: 5s}
-expect: {fail: [protocol/misbehaved]}

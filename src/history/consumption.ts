@@ -1,5 +1,6 @@
 import { NODE_KINDS } from './event.js';
 import type { History } from './history.js';
+import { findLateSeen } from './late-seen.js';
 
 /**
  * When each delivered message was consumed. Entry i means that the receiver had consumed `delivery[i]` by its own event
@@ -24,7 +25,8 @@ export interface Consumption {
  *
  * - A built-in client, or the harness, consumes a delivery by its next own event. This is exact. A client with a
  *   `start` event is an external process and is treated like a node.
- * - If a send or local event has `seen`, all deliveries up to that number were consumed before it. This is exact.
+ * - If a send or local event has `seen`, all deliveries up to that number were consumed before it. This is exact,
+ *   unless `seen` may be one behind (see `findLateSeen`).
  * - An incarnation that reports `recv` consumes each delivery at its `recv`, or as `seen` indicates. This is exact
  *   unless it omits some `recv` events.
  * - Otherwise the order is unknown. Under `may`, everything delivered before the event counts as consumed. Under
@@ -67,6 +69,7 @@ export function computeConsumption(history: History, bound: 'must' | 'may'): Con
    * not needed.
    */
   const firstDelivery = new Int32Array(length);
+  const isLate = findLateSeen(history);
   const exact = new Uint8Array(processCount).fill(1);
   const at = new Int32Array(inbox.length);
   const delivery = new Int32Array(inbox.length);
@@ -91,7 +94,11 @@ export function computeConsumption(history: History, bound: 'must' | 'may'): Con
   function handleOwnEvent(row: number, p: number): void {
     if (kind[row] === recv && ref[row]! >= 0) consumeDelivery(p, seq[ref[row]!]!, row);
     if (isClient[p] === 1) return consumeUpTo(p, deliveredCount[p]!, row);
-    if (seen[row]! >= 0) return consumeUpTo(p, Math.min(seen[row]!, deliveredCount[p]!), row);
+    if (seen[row]! >= 0) {
+      const mayBeBehind = isLate[p] === 1 && seen[row]! < deliveredCount[p]!;
+      if (mayBeBehind) exact[p] = 0;
+      return consumeUpTo(p, Math.min(seen[row]! + Number(mayBeBehind && bound === 'may'), deliveredCount[p]!), row);
+    }
     if (reportsRecv[p] === 1) return;
     const requestDelivery = kind[row] === send && ref[row]! >= 0 ? firstDelivery[ref[row]!]! : 0;
     if (requestDelivery > 0 && process[requestDelivery] === p) consumeDelivery(p, seq[requestDelivery]!, row);

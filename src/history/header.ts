@@ -259,6 +259,8 @@ export interface MessageSpec {
   alsoAnswers?: string[] | 'any';
   /** The JSON Schema of the body, without `type`, `msg_id` and `in_reply_to`. */
   body: object;
+  /** If several operations share this reply, `body` accepts that of any. This has the schema that each of them requires. */
+  byOperation?: Record<string, { request: string; body: object }>;
 }
 
 /** Which events advance a node's Lamport clock, and how the clock must behave. */

@@ -19,6 +19,10 @@ export interface Host {
   schedule(time: number, action: () => void): Timer;
   /** Returns for how long in total the machine has kept the run's processes from running, in ns. Real time only. */
   lagTime?(): number;
+  /** Returns the pending timers of the running nodes, or of one. This method and the next exist only in the simulator. */
+  listTimers?(node?: string): PendingTimer[];
+  /** Returns how many actions have been scheduled so far, as a measure of the run's cost. */
+  countSteps?(): number;
   /** Starts an incarnation of a node. The listener is notified later, never during this call. */
   start(node: string, incarnation: number): void;
   /**
@@ -46,6 +50,12 @@ export interface Host {
   countUnread?(node: string, incarnation: number): number;
   /** Delivers a payload. `delivery` numbers an incarnation's deliveries from 1, without gaps. */
   deliver(node: string, incarnation: number, delivery: number, payload: Uint8Array | Envelope): void;
+}
+
+/** A node's timer. Both times are in ns. */
+export interface PendingTimer {
+  due: number;
+  delay: number;
 }
 
 /** Receives a host's notifications, one at a time and in the order in which the events occurred. */

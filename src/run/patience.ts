@@ -12,6 +12,8 @@ export interface Patience {
   firstPause: number;
   /** False if a node may ignore requests, as long as another one serves them. */
   needsEveryNode: boolean;
+  /** Whether each key must work again. Only a user's system is judged so. */
+  coversKeys: boolean;
   /** Whether an error shows that the system serves an operation, so that waiting would not change it. */
   acceptsError(operation: string, code: unknown): boolean;
 }
@@ -31,6 +33,7 @@ export function patienceOf(scenario: Scenario): Patience | undefined {
     firstTimeout: isSlow ? timeout : Math.min(timeout, firstAttempt),
     firstPause: Math.min(quiet, firstAttempt),
     needsEveryNode: checks.find(({ name }) => name === 'progress')?.options.everyNode !== false,
+    coversKeys: definition.spec.definedAt !== undefined,
     acceptsError: (operation, code) => isFinalAnswerCode(code) && !isUnconditional(definition.spec, operation),
   };
 }

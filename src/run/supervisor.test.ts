@@ -1,11 +1,12 @@
 import type { EventLine } from '../history/event.js';
+import type { PendingTimer } from '../hosts/host.js';
 import { createEventQueue } from '../hosts/sim/event-queue.js';
 import type { NodeAction } from './faults/fault.js';
 import type { Relay } from './relay/relay.js';
 import { createSupervisor } from './supervisor.js';
 
 /** Creates a supervisor with two ready nodes. `calls` collects later host calls, misbehavior and start failures. */
-function setup(kind: 'nats' | 'sim' = 'nats') {
+function setup(kind: 'nats' | 'sim' = 'nats', timers: PendingTimer[] = []) {
   const queue = createEventQueue();
   const calls: string[] = [];
   const recorded: EventLine[] = [];
@@ -25,6 +26,7 @@ function setup(kind: 'nats' | 'sim' = 'nats') {
       end: (node, incarnation, how) => calls.push(`${how} ${node}.${incarnation}`),
       pause: (node, incarnation, paused) => calls.push(`${paused ? 'pause' : 'resume'} ${node}.${incarnation}`),
       deliver() {},
+      ...(kind === 'sim' && { listTimers: () => timers }),
       disconnectAll: () => calls.push('cut'),
     },
     relay: { started() {}, ready() {}, stopped() {}, publish() {} } as unknown as Relay,
@@ -144,8 +146,8 @@ test('blames and kills a restarted node that never replies to init', () => {
   expect(calls.slice(-3)).toEqual(['misbehaved n1', 'n1 did not reply to init within 1 s', 'kill n1.2']);
 });
 
-test('does not blame a node that starts late in real time', () => {
-  const { calls, apply, exit, advance } = setup();
+test.each(['nats', 'sim'] as const)('does not blame a node that may only be slow to start (%s)', (kind) => {
+  const { calls, apply, exit, advance } = setup(kind, [{ due: 9e9, delay: 9e9 }]);
   apply(['kill', 'n1'], ['start', 'n1']);
   exit('n1', 1);
   advance();

@@ -92,8 +92,9 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
     onTimeout(id, incarnation, request) {
       const why = `did not reply to ${request} within ${ports.startTimeout / 1e9} s`;
       const explained = request === 'init' ? withExplanation(id, why) : why;
-      // In real time, the machine may just be slow.
-      if (host.kind === 'sim') failStart(id, incarnation, why, ' (limits.start)', explained);
+      // It may just be slow, unless it has started before, and now waits for nothing but a message.
+      if (incarnation > 1 && host.listTimers?.(id).length === 0)
+        failStart(id, incarnation, why, ' (limits.start)', explained);
       else ports.onLaunchFailure(`${id} ${explained}. If it needs longer, raise limits.start`);
     },
   });

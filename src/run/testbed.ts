@@ -131,7 +131,7 @@ export const nodesTestbed: Testbed = {
   },
   maskSource: (_scenario, source) => source,
   queuesRequests: () => false,
-  withSimulatedLimits: (scenario) => scenario,
+  withSimulatedLimits: withPatientStart,
   describeSimulation: () => ({}),
   simulate: (_scenario, options, listener) =>
     Object.assign(createSimulator(options, listener), { supervise: superviseNodes }),
@@ -145,4 +145,12 @@ export const TESTBEDS: Readonly<Record<string, Testbed>> = { nodes: nodesTestbed
 export function testbedOf(scenario: Pick<Scenario, 'plans'>): Testbed {
   const section = listPlannedRows(scenario, SECTIONS).find(({ testbed }) => testbed !== undefined);
   return section === undefined ? nodesTestbed : TESTBEDS[section.testbed!]!;
+}
+
+/** The default of `limits.start` in the simulator, in ns. A node may wait out a lease, and waiting costs nothing there. */
+const SIMULATED_START_LIMIT = 150e9;
+
+function withPatientStart(scenario: Scenario): Scenario {
+  const isSet = (Object(Object(scenario.source).limits).start ?? scenario.definition.limits?.start) !== undefined;
+  return isSet ? scenario : { ...scenario, limits: { ...scenario.limits, start: SIMULATED_START_LIMIT } };
 }

@@ -83,7 +83,7 @@ export function createResolver(links: StoreLinks, nodeOf: NodeOfOperation) {
 /** Returns the sources with a guess for each that is unresolved. */
 export function withLikeliestSources(
   links: StoreLinks,
-  sources = links.source,
+  sources: Int32Array = links.source,
   guesses = guessSources(links),
 ): Int32Array {
   const guessed = sources.slice();

@@ -8,6 +8,7 @@ import { operationClassesOf } from '../../analysis/operation-classes.js';
 import { isExpected } from '../../analysis/operation-steps.js';
 import { clientOperationsOf, ENDED_INFO, ENDED_OK } from '../../analysis/operations.js';
 import { type LastingOutage, lastingOutagesOf } from '../../analysis/recovery.js';
+import { describeStuckKeys, stuckKeysOf } from '../../analysis/stuck-keys.js';
 import { MIN_ATTEMPTS, MIN_FAILURES_IN_A_ROW, NOTABLE_OUTAGES } from '../../analysis/thresholds.js';
 import { formatErrorRow } from '../../diagnosis/error-rows.js';
 import { formatWait } from '../../diagnosis/gave-up.js';
@@ -94,7 +95,21 @@ function requireLastingService(history: History): Obligation {
     const why = `${group}: its last ${attempts.length} attempts failed, over ${formatWait(length)} ${describeCalm(history)}. ${advice}`;
     return obligation.open(why, { group, cause: outlastsPatience && mayBeDeclined ? 'defect' : 'starvation' });
   });
-  return open.find(isDefect) ?? open[0] ?? obligation.met();
+  return open.find(isDefect) ?? open[0] ?? requireWorkingKeys(history, obligation);
+}
+
+function requireWorkingKeys(history: History, obligation: ReturnType<typeof obligate>): Obligation {
+  // Without faults, a key has no reason to fail for long, however fast its clients are.
+  const isUnprovoked = faultImpactOf(history).lastEnd < 0;
+  const stuck = stuckKeysOf(history).filter(
+    ({ attempts, length }) =>
+      NOTABLE_OUTAGES.some((least) => attempts.length >= least.attempts && length >= least.ns) ||
+      (isUnprovoked && attempts.length >= MIN_FAILURES_IN_A_ROW),
+  );
+  if (stuck.length === 0 || findUntoleratedFault(history) !== undefined) return obligation.met();
+  const [{ name, attempts, length }] = stuck;
+  const why = `${describeStuckKeys(stuck)}. Its last ${attempts.length} attempts failed, over ${formatWait(length)} ${describeCalm(history)}. A workload with "calm: all" waits for a recovery`;
+  return obligation.open(why, { group: `"${name}" stopped succeeding for some keys`, cause: 'starvation' });
 }
 
 function noteUnobservedWait({ exercise: { afterRecovery, finalReads } }: RunFacts): Obligation[] {

@@ -48,9 +48,7 @@ export function listReplyObligations(facts: RunFacts): Obligation[] {
   return [
     ...(exercise.operations.unanswered === 0 ? [] : requireReplies(facts)),
     ...(hasSystemFile || isOpenBank(history.header) ? requireLastingEffects(facts) : []),
-    ...(hasSystemFile
-      ? [...requireAcceptingNodes(facts), ...noteUnreadResults(history), ...noteUnusedSchemas(history)]
-      : []),
+    ...(hasSystemFile ? [...requireAcceptingNodes(facts), ...noteUnreadResults(history)] : []),
     ...requireIntactNodes(history),
   ];
 }
@@ -262,18 +260,4 @@ function noteUnreadResults(history: History): Obligation[] {
   const group = 'results came after a timeout or another reply, without any fault, and no check read them';
   const obligation = obligate('load', 'a check reads every result', operationSourceOf(history));
   return [obligation.note(`${group}: ${unread.length}, from event ${unread[0].row} on`, { group })];
-}
-
-/**
- * Notes `reply` schemas that had no effect. Operations that share a request type accept each other's replies, so one without a
- * schema turns the others off.
- */
-function noteUnusedSchemas(history: History): Obligation[] {
-  const listSchemas = (body: unknown): object[] => Object(body).anyOf?.flatMap(listSchemas) ?? [Object(body)];
-  return Object.entries(history.header.spec.messages).flatMap(([type, { body }]) => {
-    const areEmpty = listSchemas(body).map((schema) => canonicalJson(schema) === '{"type":"object"}');
-    if (!areEmpty.includes(true) || !areEmpty.includes(false)) return [];
-    const why = `the "reply" schema for ${type} was not checked, because another operation with that reply has none. Give each a schema`;
-    return obligate('check', `the schema of ${type} is checked`, systemSourceOf(history)).note(why);
-  });
 }

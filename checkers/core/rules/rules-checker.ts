@@ -3,6 +3,7 @@ import { maskQuotedData } from '../../../src/history/output-masking.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import { askedNodeOf } from '../../analysis/asked-members.js';
+import { describeFinalWait } from '../../analysis/final-wait.js';
 import { clientOperationsOf, findExceededLimit } from '../../analysis/operations.js';
 import type { Checker, Findings } from '../checker.js';
 import { createFindings, type Diagnosis, endSentence, type FindingsBuilder, failingStep, step } from '../findings.js';
@@ -261,7 +262,7 @@ function explainFailure(rule: UserRule, run: CheckedRun, input: RuleInput, failu
   const summary = `"${rule.name}" failed${formatThrowSite(failure.error)}: ${describeAssertion(failure.error)}`;
   return {
     violation: [
-      `${endSentence(summary)}${omitted}`,
+      `${endSentence(summary)}${rule.section === 'eventually' ? describeFinalWait(history) : ''}${omitted}`,
       ...cite(listLikeliestCauses(related), step),
       ...cite(subjects.slice(-MAX_CITED), failingStep),
     ],

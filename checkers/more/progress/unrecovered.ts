@@ -6,18 +6,45 @@ import { nodeAt } from '../../analysis/incarnations.js';
 import { lastErrorsOf } from '../../analysis/last-errors.js';
 import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
 import { type LastingOutage, lastingOutagesOf } from '../../analysis/recovery.js';
+import { describeStuckKeys, type StuckKey, stuckKeysOf } from '../../analysis/stuck-keys.js';
 import { describeCalm, faultImpactOf } from '../../core/exercise/faults.js';
 import { type FindingsBuilder, step } from '../../core/findings.js';
 import { formatWait } from '../../diagnosis/gave-up.js';
 
 /** Reports the outages that outlasted `limits.patience`. Without that limit, nothing says how long a recovery may take. */
 export function checkRecovery(findings: FindingsBuilder, needsEveryNode: boolean): void {
-  if (findings.history.header.patience === undefined) return;
-  for (const outage of lastingOutagesOf(findings.history)) {
-    const { outlastsPatience, mayBeDeclined, silentNode } = outage;
-    const isRequired = silentNode === undefined ? !mayBeDeclined : needsEveryNode;
-    if (isRequired && outlastsPatience) report(findings, outage);
-  }
+  const { history } = findings;
+  const { patience } = history.header;
+  if (patience === undefined) return;
+  const stuck = stuckKeysOf(history).filter(({ key, length }) => length >= patience && key !== '');
+  const ofStuckKeys = new Set(stuck.flatMap(({ attempts }) => attempts));
+  const outages = lastingOutagesOf(history).filter(
+    ({ outlastsPatience, mayBeDeclined, silentNode, attempts }) =>
+      outlastsPatience &&
+      (silentNode === undefined ? !mayBeDeclined : needsEveryNode) &&
+      // A calm phase ends with the keys that are stuck, so that their whole kind of operation seems to fail.
+      !(silentNode === undefined && attempts.every((i) => ofStuckKeys.has(i))),
+  );
+  for (const outage of outages) report(findings, outage);
+  const others = stuckKeysOf(history).filter(
+    ({ name, length }) => length >= patience && !outages.some((one) => one.name === name),
+  );
+  if (others.length > 0) reportStuckKeys(findings, others);
+}
+
+function reportStuckKeys({ history, violation }: FindingsBuilder, stuck: readonly StuckKey[]): void {
+  const { invoke, end } = clientOperationsOf(history);
+  const [{ name, attempts, length }] = stuck;
+  const last = attempts.at(-1)!;
+  const failure = (i: number, verb: string) =>
+    step(`${nodeAt(history, invoke[i])}'s "${name}" ${verb}: ${history.why(end[i])}`, invoke[i], end[i]);
+  violation(
+    'unrecovered',
+    `${describeStuckKeys(stuck)}. ${pluralize(attempts.length, 'attempt')} failed in ${formatWait(length)} ${describeCalm(history)}. If recovery may take longer, raise limits.patience${suggestRefusal(history, last)}.`,
+    step('the last fault is over', faultImpactOf(history).lastEnd),
+    failure(attempts[0], 'fails'),
+    failure(last, 'still fails'),
+  );
 }
 
 /** A user's system may have given a code a meaning of its own, such as a full quota. */

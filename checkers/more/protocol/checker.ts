@@ -12,7 +12,7 @@ import { explainMisnamedField, explainMisnamedReply, listMisnamedEvents } from '
 import { checkOrderHeaders, countDelivery } from './order-headers.js';
 import { checkRecvEvents } from './recv-events.js';
 import { checkEnvelope, describeGarbled } from './relay-errors.js';
-import { checkReplyReference, describeExpectedReply, warnOnReusedIds } from './replies.js';
+import { checkReplyReference, describeExpectedReply, warnOnReusedIds, withReplySchema } from './replies.js';
 import { checkTransactionReplies, findTermsProblem } from './request-terms.js';
 import { onRunEvent } from './run-events.js';
 import {
@@ -104,7 +104,7 @@ function onMessage(state: ProtocolState, row: number, node: string): void {
   const type = history.types[history.type[row]] ?? '';
   const to = history.participants[history.to[row]] ?? '';
   const role = state.roles[history.to[row]] ?? 'unknown';
-  const message = contract.messages.get(type);
+  const message = withReplySchema(history, row, contract.messages.get(type));
   const isInternal =
     traitsOf(spec).allowsUndeclaredNames && role === 'node' && history.processes[history.process[row]].role === 'node';
   // The nodes of an open system may also forward a client's request, or its reply, unchanged.

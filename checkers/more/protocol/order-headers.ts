@@ -1,7 +1,11 @@
+import { findLateSeen } from '../../../src/history/late-seen.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import { nodeAt } from '../../analysis/incarnations.js';
+import { oncePerHistory } from '../../analysis/once-per-history.js';
 import { step } from '../../core/findings.js';
 import { allEvidenceOf, type ProtocolState } from './state.js';
+
+const lateSeenOf = oncePerHistory(findLateSeen);
 
 /** If a message is delivered more than once, a reply is taken to refer to the first copy. */
 export function countDelivery({ history, deliveries, firstDelivery }: ProtocolState, row: number): void {
@@ -20,6 +24,7 @@ export function checkSeenCoversRequest(state: ProtocolState, row: number, reques
   const number = history.seq[firstDelivery[request]];
   if (consumed < 0 || consumed >= number || hasOwnOrder[process] === 1) return;
   if (history.process[firstDelivery[request]] !== process) return;
+  if (consumed === number - 1 && lateSeenOf(history)[process] === 1) return;
   const summary = `${node} replied to delivery ${number}, but its count of consumed messages (Ts-Seen) was only ${consumed}.`;
   state.violation(
     'impossible-seen',

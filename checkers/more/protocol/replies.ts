@@ -1,6 +1,10 @@
 import type { MessageSpec } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
+import { inOwnWords } from '../../../src/history/meaning.js';
+import { rowsOfKind } from '../../analysis/event-index.js';
 import { formatIncarnation, nodeAt } from '../../analysis/incarnations.js';
+import { oncePerHistory } from '../../analysis/once-per-history.js';
+import { clientOperationsOf } from '../../analysis/operations.js';
 import { step } from '../../core/findings.js';
 import { checkSeenCoversRequest } from './order-headers.js';
 import { hasReceivedMsgId } from './received-ids.js';
@@ -16,6 +20,35 @@ export function warnOnReusedIds({ history, messageIds, warn }: ProtocolState): v
       );
   }
 }
+
+/** Of the operations that share a reply, the one that it answers decides its schema. A program's requests count by their type. */
+export function withReplySchema(
+  history: History,
+  row: number,
+  message: MessageSpec | undefined,
+): MessageSpec | undefined {
+  const request = history.ref[row];
+  if (message?.byOperation === undefined || request < 0) return message;
+  const name = operationsOfRequests(history).get(request);
+  const ofType = Object.values(message.byOperation).filter(
+    (one) => one.request === history.types[history.type[request]],
+  );
+  const own = name !== undefined && Object.hasOwn(message.byOperation, name) ? [message.byOperation[name]] : ofType;
+  return own.length === 1 ? { ...message, body: own[0].body } : message;
+}
+
+/** For each request of a client: the name of its operation. */
+const operationsOfRequests = oncePerHistory((history) => {
+  const { invoke, args } = clientOperationsOf(inOwnWords(history));
+  const current = new Map<number, string>();
+  const names = new Map<number, string | undefined>();
+  let next = 0;
+  for (const row of rowsOfKind(history, 'relay', 'send')) {
+    for (; invoke[next] < row; next++) current.set(history.process[invoke[next]], String(args(next).do));
+    if (current.has(history.process[row])) names.set(row, current.get(history.process[row]));
+  }
+  return names;
+});
 
 function listRequestTypes({ answers, alsoAnswers }: MessageSpec): string[] {
   return answers === undefined ? [] : [...(Array.isArray(alsoAnswers) ? alsoAnswers : []), answers];

@@ -6,6 +6,7 @@ import { pluralize } from '../../../src/support/pluralize.js';
 import { askedNodeOf, findBrokerChoice, UNKNOWN_MEMBER } from '../../analysis/asked-members.js';
 import { finalDisagreementsOf } from '../../analysis/final-disagreements.js';
 import { type FinalDump, finalReadsOf, hasEndedUnsettled } from '../../analysis/final-reads.js';
+import { describeFinalWait } from '../../analysis/final-wait.js';
 import { formatIncarnation, liveNodesOf, nodeAt, runMilestonesOf } from '../../analysis/incarnations.js';
 import { isOpenBank, openBankOf, type ReadCall } from '../../analysis/open-bank/calls.js';
 import { callStep } from '../../analysis/open-bank/format.js';
@@ -299,7 +300,8 @@ function checkFinalReads({ history, violation, unjudged, qualify }: FindingsBuil
   const isExpected = history.header.custom?.checkers.length !== 0 && isOpenBank(history.header);
   for (const { text, reads, isLasting } of reason === undefined && !isExpected ? disagreements : []) {
     const steps = reads.map(({ node, row }) => step(`${node} returns its result`, row));
-    if (isLasting) violation('final-reads', `the replicas did not converge: ${text}.`, ...steps);
+    if (isLasting)
+      violation('final-reads', `the replicas did not converge: ${text}.${describeFinalWait(history)}`, ...steps);
     else unjudged('final-reads', 'incomplete-history', `${text}, and the results were still changing`);
   }
   return compared;

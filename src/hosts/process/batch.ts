@@ -1,4 +1,5 @@
 import { ID_PATTERN } from '../../history/event.js';
+import { MAX_PAYLOAD } from '../../run/relay/payload.js';
 import type { OrderClaims } from '../../run/relay/publication.js';
 
 /** The optional batch form of the node protocol, which specs/README.md specifies under "Batches". */
@@ -7,6 +8,8 @@ import type { OrderClaims } from '../../run/relay/publication.js';
 export const BATCH_DEST = '_batch';
 /** The destination of a line that holds a local event. */
 export const EVENT_DEST = '.';
+/** The destination of a line that stands in for one that is too large for the broker. It holds only the size, in bytes. */
+export const OVERSIZED_DEST = '!';
 /** Bounds the work that one publication causes after its sender has exceeded a flood limit. */
 export const MAX_BATCH_LINES = 10_000;
 
@@ -37,7 +40,10 @@ export function parseBatch(
     const seenEnd = endOfField(bytes, seqEnd + 1, end);
     let dest = '';
     for (let at = start; at < destEnd; at++) dest += String.fromCharCode(bytes[at]!);
-    if ((dest !== EVENT_DEST && !ID_PATTERN.test(dest)) || seqEnd < 0 || seenEnd < 0) {
+    if (dest === OVERSIZED_DEST && seenEnd >= 0) {
+      const oversized = `${parseClaim(bytes, seenEnd + 1, end)} bytes; the limit is ${MAX_PAYLOAD}`;
+      onLine(EVENT_DEST, bytes.subarray(start, end), { oversized });
+    } else if ((dest !== EVENT_DEST && !ID_PATTERN.test(dest)) || seqEnd < 0 || seenEnd < 0) {
       const malformed = `line ${line} of a batch does not have the form "DEST SEQ SEEN JSON"`;
       onLine(EVENT_DEST, bytes.subarray(start, end), { malformed });
     } else {

@@ -56,7 +56,9 @@ export async function openNatsTransport(
     const owner = parseIncarnationUser(error.user);
     // A node on an unreachable machine looks like a slow consumer.
     if (owner === undefined || machines.get(owner.node)?.isOverdue()) return;
-    listener.misbehaved?.(owner.node, owner.life, describeClientError(error));
+    if (error.kind === 'oversize')
+      listener.reported(owner.node, owner.life, new Uint8Array(), { oversized: `it ${error.detail}` });
+    else listener.misbehaved?.(owner.node, owner.life, describeClientError(error));
   });
   subscribeToNodes(client, run, (source, message) => {
     const connection = connections.get(source.node)?.[source.life];

@@ -7,6 +7,7 @@ export interface EventQueue {
   schedule(time: number, action: () => void): Timer & { readonly isCanceled: boolean };
   /** Advances the clock to the next action and runs it. Returns false if there is none. */
   step(): boolean;
+  countScheduled(): number;
 }
 
 export function createEventQueue(): EventQueue {
@@ -16,6 +17,7 @@ export function createEventQueue(): EventQueue {
 
   return {
     now: () => clock,
+    countScheduled: () => scheduled,
     schedule(time, action) {
       const cancel = () => {
         entry.isCanceled = true;

@@ -1,4 +1,5 @@
 import { SystemFileError } from '../../run/clients/system-file-error.js';
+import type { PendingTimer } from '../host.js';
 import { integerIn, keyedRandom } from '../node-api/random.js';
 import type { EventQueue } from './event-queue.js';
 import type { IncarnationContext, SimulatedCode } from './incarnation.js';
@@ -7,6 +8,7 @@ import type { IncarnationContext, SimulatedCode } from './incarnation.js';
 export interface NodeScheduler extends Pick<IncarnationContext, 'allowCall' | 'runCallback' | 'after'> {
   /** Puts a message into the inbox, where it waits for a random time, in FIFO order. */
   deliver: SimulatedCode['consume'];
+  listTimers(): PendingTimer[];
   setPaused(paused: boolean): void;
   /** Runs the callbacks that came due during a pause. */
   runDeferred(): void;
@@ -37,6 +39,15 @@ export function createNodeScheduler(
   let callsLeft: number | undefined;
   /** The time at which the latest delivery will be consumed. */
   let busyUntil = 0;
+  /** May still have timers that are over. They are dropped when the list has reached `pruneAt`. */
+  let timers: (PendingTimer & { timer: { isCanceled: boolean } })[] = [];
+  let pruneAt = 0;
+
+  function listTimers() {
+    timers = timers.filter(({ due, timer }) => due > queue.now() && !timer.isCanceled);
+    pruneAt = 2 * timers.length + 64;
+    return timers;
+  }
 
   function runCallback(action: () => void): void {
     if (!isAlive()) return;
@@ -52,6 +63,7 @@ export function createNodeScheduler(
 
   return {
     runCallback,
+    listTimers,
     allowCall() {
       if (!isAlive()) return false;
       if (callsLeft === undefined || callsLeft-- > 0) return true;
@@ -63,6 +75,7 @@ export function createNodeScheduler(
       const timer = queue.schedule(queue.now() + delay, () =>
         runCallback(isPaused ? () => timer.isCanceled || action() : action),
       );
+      if (delay > 0 && timers.push({ due: queue.now() + delay, delay, timer }) > pruneAt) listTimers();
       return timer;
     },
     deliver(delivery, payload) {

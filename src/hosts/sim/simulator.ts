@@ -214,6 +214,9 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
     network,
     now: queue.now,
     schedule: queue.schedule,
+    listTimers: (only) =>
+      [...running].flatMap(([node, { scheduler }]) => ((only ?? node) === node ? scheduler.listTimers() : [])),
+    countSteps: queue.countScheduled,
     start,
     machineOf,
     replaceListener: (next) => void (listener = next),

@@ -1,11 +1,13 @@
-import { MIN_RECOVERY_ATTEMPTS } from '../../../checkers/analysis/thresholds.js';
+import { MIN_FAILURES_OF_KIND, MIN_RECOVERY_ATTEMPTS } from '../../../checkers/analysis/thresholds.js';
 import { isOwnErrorCode } from '../../history/error-codes.js';
+import { isConflictCode, isTurnedAwayCode } from '../../history/update-keys.js';
 import { isUpdate } from '../../history/updates.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
 import type { OperationCompletion, OperationRequest } from '../clients/session.js';
 import type { Patience } from '../patience.js';
 import type { DriverContext } from './driver.js';
 import { type RequestGenerator, splitMix } from './requests.js';
+import { listRequestKeys, type TroubledKey } from './troubled-keys.js';
 
 export type CalmPorts = Pick<
   DriverContext,
@@ -13,6 +15,8 @@ export type CalmPorts = Pick<
 >;
 
 type CalmStep = { pause: number } | { client: string; request: OperationRequest };
+
+type CalmSteps<Result = undefined> = Generator<CalmStep, Result, OperationCompletion | undefined>;
 
 /**
  * Ends all faults, and then sends each kind of operation to each node, in rounds, until the system works again or the
@@ -31,7 +35,11 @@ export function runCalmPhase(
   // Reads come first, because an update may overwrite the damage that they would show.
   const ordered = calm === 'reads' ? reads : [...reads, ...updates];
   const names = ordered.filter((name) => ports.operations[name]!.feature === undefined);
-  const steps = probeInRounds(names, patience, requests, ports);
+  const steps = (function* (): CalmSteps {
+    const hasRecovered = yield* probeInRounds(names, patience, requests, ports);
+    if (hasRecovered && patience.coversKeys) yield* probeKeys(patience, requests, ports);
+    return undefined;
+  })();
 
   function advance(completion?: OperationCompletion): void {
     const { value: step } = steps.next(completion);
@@ -48,7 +56,7 @@ function* probeInRounds(
   patience: Patience,
   requests: RequestGenerator,
   { nodes, clients, now, operations, interpretProbe }: CalmPorts,
-): Generator<CalmStep, undefined, OperationCompletion | undefined> {
+): CalmSteps<boolean> {
   const unserved = new Set(names);
   const unanswered = new Set(
     patience.needsEveryNode ? nodes.flatMap((at) => names.map((name) => `${at} ${name}`)) : [],
@@ -76,10 +84,11 @@ function* probeInRounds(
       const own = clientNames.filter((_, i) => i % nodes.length === index % clientNames.length);
       const client = own[round % own.length]!;
       for (const name of names) {
-        if (round > 0 && hasRecovered()) return;
+        if (round > 0 && hasRecovered()) return true;
         const request = requests.generateFor(client, clientNames.indexOf(client), { at, name });
         const timeout = Math.max(patience.firstTimeout, Math.min(patience.firstTimeout * 2 ** round, deadline - now()));
         const completion = yield { client, request: { ...request, timeout } };
+        if (completion !== undefined) requests.observeKeys(request, completion);
         // It was replaced by the operation whose result it needs.
         if (request.name !== name) continue;
         if (completion?.kind === 'ok' || patience.acceptsError(name, completion?.errorCode)) unserved.delete(name);
@@ -101,4 +110,47 @@ function* probeInRounds(
       }
     }
   }
+  return hasRecovered();
+}
+
+const MAX_PROBED_KEYS = 16;
+
+/** Updates each key that may be stuck, at one node after the other, until that works or the patience is spent. */
+function* probeKeys(
+  patience: Patience,
+  requests: RequestGenerator,
+  { nodes, clients, now, interpretProbe }: CalmPorts,
+): CalmSteps {
+  const clientNames = [...clients.keys()];
+  let pending = requests.listTroubledKeys().slice(-MAX_PROBED_KEYS);
+  let deadline = Infinity;
+  for (let round = 0, isLast = false; pending.length > 0 && !isLast; round++) {
+    if (round > 0) yield { pause: Math.max(0, Math.min(patience.firstPause * 2 ** round, deadline - now())) };
+    isLast = now() >= deadline && round + 1 >= MIN_FAILURES_OF_KIND;
+    const stuck: TroubledKey[] = [];
+    for (const troubled of pending) {
+      const { name, key } = troubled;
+      let isStuck = false;
+      for (const at of nodes) {
+        // Only one client may write some keys.
+        const request = clientNames
+          .values()
+          .map((client, i) => ({ client, request: requests.generateFor(client, i, { at, name }, key) }))
+          .find((one) => one.request.name === name && listRequestKeys(one.request).includes(key));
+        const completion = request && (yield request);
+        if (completion === undefined) break;
+        const code = interpretProbe?.(request!.request, completion).isDeclaredRefusal
+          ? undefined
+          : completion.errorCode;
+        // A node may refuse for lack of funds before it looks at its locks.
+        const isRefused = completion.result.result === 'refused';
+        isStuck = isConflictCode(code) || isTurnedAwayCode(code) || (isRefused && (isStuck || round > 0));
+        if (!isStuck) break;
+      }
+      if (isStuck) stuck.push(troubled);
+    }
+    pending = stuck;
+    deadline = Math.min(deadline, now() + patience.total);
+  }
+  return undefined;
 }

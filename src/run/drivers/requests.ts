@@ -12,6 +12,7 @@ import type { OperationCompletion, OperationRequest } from '../clients/session.j
 import { createStickyContacts, nodeAfter } from '../clients/sticky-contacts.js';
 import type { WorkloadContext } from './driver.js';
 import { periodAt } from './periods.js';
+import { createTroubledKeys, listRequestKeys, type TroubledKey } from './troubled-keys.js';
 
 /** Generates the operations of a workload, and chooses the nodes to contact. */
 export interface RequestGenerator {
@@ -28,8 +29,11 @@ export interface RequestGenerator {
     position?: number,
     target?: RequestTarget,
   ): OperationRequest;
-  /** Returns a further operation of one kind for one node. If that kind can change the state, the operation tries to. */
-  generateFor(client: string, clientIndex: number, target: RequestTarget): OperationRequest;
+  /** Returns a further operation of one kind for one node. If that kind can change the state, the operation tries to, if possible on `key`. */
+  generateFor(client: string, clientIndex: number, target: RequestTarget, key?: string): OperationRequest;
+  /** Returns the keys that may be stuck. `observe` updates them, and so does `observeKeys`, which does nothing else. */
+  listTroubledKeys(): TroubledKey[];
+  observeKeys(request: OperationRequest, completion: OperationCompletion): void;
   /** Call when an operation has completed, so that later ones can depend on its node and its result. */
   observe(client: string, request: OperationRequest, completion: OperationCompletion): void;
   /** Whether an operation of this kind has ever succeeded at this node. */
@@ -77,6 +81,7 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
   const readerMix = reads.length > 0 ? Object.fromEntries(reads.map((name) => [name, mix[name]!])) : mix;
   const mayOverwrite = createKeyOwners(workload);
   const doubts = createDoubtBudget(workload, reads);
+  const troubled = createTroubledKeys();
 
   function generate(
     client: string,
@@ -132,16 +137,19 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
   return {
     generate,
 
-    generateFor(client, clientIndex, target) {
+    generateFor(client, clientIndex, target, key) {
       for (let draws = 1; ; draws++) {
         const request = generate(client, clientIndex, generated, undefined, target);
         const { readOnly } = request.operation;
         const isEmpty =
           isUpdate({ do: target.name }, readOnly) && !isUpdate({ ...request.arguments, do: target.name }, readOnly);
-        if ((request.at === target.at && !isEmpty) || draws === MAX_DRAWS) return request;
+        const hasKey = key === undefined || listRequestKeys(request).includes(key);
+        if ((request.at === target.at && !isEmpty && hasKey) || draws === MAX_DRAWS) return request;
       }
     },
 
+    listTroubledKeys: () => troubled.list((name) => servers.get(name)),
+    observeKeys: troubled.observe,
     hasServed: (at, name) => served.has(`${at} ${name}`),
 
     findRedirect({ at, name }, { kind, errorCode, timedOut }, tried) {
@@ -151,7 +159,10 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
       return next === undefined ? undefined : { at: next, name };
     },
 
-    observe(client, { at, name, operation, arguments: args }, { kind, result, errorCode, repliers = [] }) {
+    observe(client, request, completion) {
+      const { at, name, operation, arguments: args } = request;
+      const { kind, result, errorCode, repliers = [] } = completion;
+      if (workload.calm === 'all') troubled.observe(request, completion);
       if (workload.adaptive) {
         const wasUnavailable = kind === 'fail' && isUnavailableCode(errorCode);
         operation.learn?.({ arguments: args, result: kind === 'ok' ? result : undefined, wasUnavailable }, { state });

@@ -45,5 +45,8 @@ export function recordSettled(active: ActiveRun, inTime: boolean): void {
 }
 
 export function awaitRunSettled({ run, components }: ActiveRun, done: (settled: boolean) => void): void {
-  awaitSettled(run.host, components.relay, run.scenario.limits, () => isAnyParticipantBusy(components), done);
+  const { host, scenario } = run;
+  const latestStart = host.now() + scenario.limits.start;
+  const isStarting = () => host.kind === 'sim' && !components.supervisor.ready() && host.now() < latestStart;
+  awaitSettled(host, components.relay, scenario.limits, () => isAnyParticipantBusy(components), done, isStarting);
 }

@@ -13,6 +13,7 @@ import {
 } from './final-reads.js';
 import { readInRounds } from './read-in-rounds.js';
 import type { RunContext } from './run-context.js';
+import { findLongTimer } from './timer-wait.js';
 import { suggestsUnfinishedWork } from './unfinished-work.js';
 
 /** Reads the final balances from every node, and queries the transactions whose outcome is unknown. */
@@ -20,8 +21,8 @@ export const finalReadPhase: PhaseHandler = {
   enter(active) {
     const { run } = active;
     const { finalRead, spec } = run.system;
-    if (finalRead !== undefined) return readOpenSystem(active, finalRead);
-    if (!traitsOf(spec).hasStandardFinalRead) return endFinalReads(active);
+    if (finalRead !== undefined) return awaitUnreadWork(active, () => readOpenSystem(active, finalRead));
+    if (!traitsOf(spec).hasStandardFinalRead) return awaitUnreadWork(active, () => endFinalReads(active));
     // Built-in nodes in the simulator never stall, and the default `quiet` covers their timers.
     let mayRepeat = run.host.kind !== 'sim' || run.scenario.nodes.some((node) => 'command' in node.run);
     if (mayRepeat) run.scheduleTimeout(run.host.now() + run.scenario.limits.settle, () => (mayRepeat = false));
@@ -29,6 +30,30 @@ export const finalReadPhase: PhaseHandler = {
   },
   isWaitingFor: ({ clients }, id) => id === clients.harnessTarget(),
 };
+
+/** A periodic timer never ends, so a run waits for at most this many. */
+const MAX_AWAITED_TIMERS = 30;
+
+/** Lets the long timers of a user's nodes fire, unless the final reads can show that work is left. */
+function awaitUnreadWork(active: ActiveRun, then: () => void): void {
+  const { host, scenario, system, header, phase } = active.run;
+  const isUnread = system.finalRead === undefined || system.spec.delivery !== undefined;
+  if (!isUnread || header.custom === undefined || traitsOf(system.spec).hasAdapterErrors) return then();
+  const since = host.now();
+  function awaitNext(count: number): void {
+    const due = findLongTimer(host, scenario.limits.quiet, since);
+    if (due === undefined || !active.isSettled || count === MAX_AWAITED_TIMERS) return then();
+    // The timer's messages take a moment to appear.
+    host.schedule(due + scenario.limits.quiet, () =>
+      awaitRunSettled(active, (inTime) => {
+        if (phase() !== 'final reads') return;
+        recordSettled(active, inTime);
+        awaitNext(count + 1);
+      }),
+    );
+  }
+  awaitNext(0);
+}
 
 /** A new pending message restarts the reads only once, because each read may publish one. */
 function readOpenSystem(active: ActiveRun, finalRead: FinalRead, mayRestart = active.isSettled): void {

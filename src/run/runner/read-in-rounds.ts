@@ -2,6 +2,7 @@ import type { OperationCompletion } from '../clients/session.js';
 import { patienceOf } from '../patience.js';
 import type { RunComponents } from './dispatch.js';
 import type { RunContext } from './run-context.js';
+import { createTimerWait } from './timer-wait.js';
 
 /**
  * The final reads of an open system. Its nodes may gossip forever, so silence cannot show that they have caught up.
@@ -32,6 +33,12 @@ export interface RoundReader {
 /** For each node. A queue group that chooses at random misses a subscriber in that many attempts once in over 100,000 times. */
 const ATTEMPTS_PER_NODE = 12;
 
+/**
+ * While a timer may still change the nodes, a reader is shown no longer standstill than this many times `limits.quiet`. That is enough
+ * to give up on a node that refuses reads, but not on one that is behind.
+ */
+const STANDSTILL_WITH_TIMERS = 10;
+
 /** Performs the reader's rounds, one request at a time, and then calls `onEnd`. */
 export function readInRounds(
   run: RunContext,
@@ -43,6 +50,7 @@ export function readInRounds(
   const start = clock();
   let lastProgress = start;
   const patience = patienceOf(run.scenario);
+  const mayTimersAct = createTimerWait(run.host);
   /** For each node: how long its requests have timed out since its last reply. */
   const silences = new Map<string, number>();
 
@@ -85,10 +93,14 @@ export function readInRounds(
 
   function endRound(hasProgress: boolean): void {
     if (hasProgress) lastProgress = clock();
-    const pause = reader.pauseAfterRound(clock() - lastProgress);
-    if (pause === undefined || clock() >= start + reader.timeout) return onEnd();
+    const standstill = clock() - lastProgress;
+    const shown = STANDSTILL_WITH_TIMERS * run.scenario.limits.quiet;
+    const awaitsTimers = patience === undefined && mayTimersAct(standstill);
+    const pause = reader.pauseAfterRound(awaitsTimers ? Math.min(standstill, shown) : standstill);
+    if (pause === undefined || (clock() >= start + reader.timeout && !awaitsTimers)) return onEnd();
     // A long wait would otherwise fill the history with equal reads.
-    const backoff = patience === undefined || pause === 0 ? 0 : Math.floor((clock() - start) / 4);
+    const isLong = patience !== undefined || (awaitsTimers && standstill > 2 * shown);
+    const backoff = isLong && pause > 0 ? Math.floor((patience === undefined ? standstill : clock() - start) / 4) : 0;
     run.scheduleTimeout(run.host.now() + Math.max(pause, backoff), () => {
       if (run.phase() !== 'final reads') return;
       if (reader.supersedesEarlierRounds) run.record({ v: 'run', k: 'settled' });

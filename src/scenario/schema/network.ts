@@ -62,7 +62,8 @@ export function limitsSchema(duration: GrammarSchema, description: string): Gram
         },
         start: {
           ...duration,
-          description: 'The maximum time that a node may take to reply to init. Default: 10s.',
+          description:
+            'The maximum time that a node may take to reply to init. Default: 10s, or 150s for a node in the simulator.',
         },
         timerSlack: {
           ...duration,

@@ -1,4 +1,7 @@
+import { isRefusedResult } from '../../../checkers/analysis/classify-reply.js';
+import type { Body } from '../../hosts/node-api/message.js';
 import type { ClientProgram, OperationCoroutine } from '../../run/clients/operation.js';
+import { SystemFileError } from '../../run/clients/system-file-error.js';
 import { guardUserFunction, JSON_OBJECT, MESSAGE_BODY, type ReturnContract } from './user-code.js';
 
 const COROUTINE: ReturnContract = {
@@ -19,7 +22,13 @@ const PROGRAM_STEP: ReturnContract = {
   expected: '{result}, {never: REASON} or nothing, and yield only {ask: [{to, body}], wait: NANOSECONDS}',
 };
 
-/** Wraps a user's client program, so that an exception or an invalid step becomes a SystemFileError. */
+/** The fields by which a program can tell an error from a result. */
+const ERROR_FIELDS: readonly unknown[] = ['type', 'code', 'text'];
+
+/**
+ * Wraps a user's client program, so that an exception or an invalid step becomes a SystemFileError. So does a result after an error
+ * that the program has neither looked at nor made up for with another such request, because the checks would blame the node for it.
+ */
 export function guardClientProgram(
   file: string,
   name: string,
@@ -30,7 +39,34 @@ export function guardClientProgram(
     const coroutine = start(args, client);
     const resume = guardUserFunction(file, name, coroutine.next.bind(coroutine), PROGRAM_STEP);
     let step = resume();
-    while (!step.done) step = resume(yield step.value);
+    /** By the type of the request. */
+    const ignored = new Map<string, Body>();
+    const served = new Set<string>();
+    while (!step.done) {
+      const reply = yield step.value;
+      if (reply?.body.type !== 'error') {
+        if (reply !== undefined) served.add(reply.request.body.type);
+        step = resume(reply);
+        continue;
+      }
+      const { type } = reply.request.body;
+      ignored.set(type, reply.body);
+      const get = (error: Body, field: string) => {
+        if (ERROR_FIELDS.includes(field)) ignored.delete(type);
+        return error[field];
+      };
+      step = resume({ ...reply, body: new Proxy(reply.body, { get }) });
+    }
+    const [request, error] = [...ignored].find(([type]) => !served.has(type)) ?? [];
+    if (
+      error !== undefined &&
+      step.value !== undefined &&
+      'result' in step.value &&
+      !isRefusedResult(step.value.result)
+    )
+      throw new SystemFileError(
+        `${file}: ${name} returned a result, although its "${request}" got error ${error.code}. Check each reply for the type "error". Return {never: REASON} if the operation has had no effect, and nothing if its outcome is unknown`,
+      );
     return step.value;
   };
 }

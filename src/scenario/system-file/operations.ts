@@ -5,7 +5,7 @@ import { toOwnFields } from '../../history/rename.js';
 import type { Body } from '../../hosts/node-api/message.js';
 import type { ClientOperation, ClientProgram, SingleRequestOperation } from '../../run/clients/operation.js';
 import { TX_ARGUMENT } from '../../run/clients/operation-builders.js';
-import { addIfAbsent } from '../../support/collections.js';
+import { addIfAbsent, getOrCreate } from '../../support/collections.js';
 import { recordSchema } from '../schema/definitions.js';
 import { guardClientProgram } from './client-program.js';
 import type { OperationDefinition } from './definition.js';
@@ -42,6 +42,7 @@ export function compileOperations(
   const stride = compiled.reduce((max, { args }) => Math.max(max, args.generator.uniques), 1);
   const operations: Record<string, ClientOperation> = {};
   const messages: Record<string, MessageSpec> = {};
+  const bodiesByReply = new Map<string, NonNullable<MessageSpec['byOperation']>>();
   for (const { name, definition, args } of compiled) {
     const parent = Object.hasOwn(inherited, name) ? inherited[name] : undefined;
     const draw: ClientOperation['draw'] = (context) =>
@@ -65,6 +66,8 @@ export function compileOperations(
     validateFieldSchema(source, reply, ['operations', name, 'reply']);
     const body = { type: 'object', ...reply };
     const earlier = Object.hasOwn(messages, replyType) ? messages[replyType] : undefined;
+    const sharing = getOrCreate(bodiesByReply, replyType, (): NonNullable<MessageSpec['byOperation']> => ({}));
+    if (program === undefined) sharing[name] = { request, body };
     // Nodes may forward a request to each other, and return the reply.
     messages[request] = { says, from: 'any', to: 'node', body: {} };
     messages[replyType] = {
@@ -74,6 +77,7 @@ export function compileOperations(
       answers: request,
       ...listOtherRequests(earlier, request, definition),
       body: earlier === undefined ? body : { anyOf: [earlier.body, body] },
+      ...(earlier !== undefined && { byOperation: sharing }),
     };
     // The requests of a service are compared between runs, so their records leave out what varies.
     const txArguments = template === undefined ? args.txNames.filter((key) => key !== 'tx') : [];

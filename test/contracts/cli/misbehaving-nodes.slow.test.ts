@@ -114,7 +114,11 @@ const EXPECTED_RESULTS: Record<string, [code: number, output: RegExp, brokers?: 
     4,
     /^BROKEN {2}the output of n2 exceeded Touchstone's limit \(2097\d+ bytes; the limit is 1048576\)/m,
   ],
-  'enormous-message': [0, /^FAIL {2}protocol\/misbehaved: n2 announced a payload above the limit/m, 'both'],
+  'enormous-message': [
+    4,
+    /^BROKEN {2}the output of n2 exceeded Touchstone's limit \(it announced a payload above the limit/m,
+    'both',
+  ],
   'forged-subject': [0, /^FAIL {2}protocol\/misbehaved: n2 tried to publish to "ts\.\w+\.out\.n3\.1\.n1"\.$/m, 'both'],
   'forged-envelope': [
     0,

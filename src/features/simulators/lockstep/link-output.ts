@@ -12,6 +12,8 @@ export interface LinkOutput {
   /** Whether the link has sent a message, an event or any stdout. */
   hasPublished(): boolean;
   publish(line: OutputLine): void;
+  /** What caused the current step. See EventLine.handling. */
+  handling(): number | undefined;
   /** Logs what the program has printed in the current step. It may trigger a fault. */
   print(text: string, hasPrompts?: boolean): void;
   /** Applies `send`, `event`, `stdout` and `log`. Returns false for another frame. */
@@ -73,6 +75,7 @@ export function createLinkOutput(context: IncarnationContext, source: OutputSour
     log,
     hasPublished: () => hasPublished,
     publish,
+    handling: source.handling,
     print,
     apply(frame) {
       const { words, payload } = frame;

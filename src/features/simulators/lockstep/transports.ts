@@ -1,3 +1,4 @@
+import { HANDLING_TIMER } from '../../../history/event.js';
 import { payloadBytes } from '../../../hosts/node-api/envelope.js';
 import { formatInputLine } from '../../../hosts/stdio/input-line.js';
 import { createStdoutReader } from '../../../hosts/stdio/stdout-reader.js';
@@ -8,9 +9,27 @@ import { refuseInLanguageLink } from './refusal.js';
 
 const NATIVE_OUTPUT = 'Native libraries do that. Use the ordinary output functions of the language.';
 
+/**
+ * A program may set `seen` before its handler or after it. Its first output for an input shows which. In the second case, `seen` is
+ * one behind while the handler runs, and the returned function counts that line too.
+ */
+function createSeenCorrector(): (seen: number, handling: number | undefined) => number {
+  let isLate: boolean | undefined;
+  let handled = 0;
+  return (seen, handling = HANDLING_TIMER) => {
+    if (handling !== HANDLING_TIMER) isLate ??= seen === handling - 1;
+    handled = Math.max(handled, handling);
+    return isLate && seen === handled - 1 ? handled : seen;
+  };
+}
+
 /** The program reads messages from stdin and writes them to stdout, one on each line. */
 export function createStdioTransport({ command, context, output, step }: LinkedNode): LinkTransport {
-  const stdout = createStdoutReader(context.node, output.publish);
+  const correctSeen = createSeenCorrector();
+  const stdout = createStdoutReader(context.node, (line) => {
+    if (line.order.seen !== undefined) line.order.seen = correctSeen(line.order.seen, output.handling());
+    output.publish(line);
+  });
   return {
     deliver: (delivery, payload) =>
       step(

@@ -3,7 +3,7 @@ import { parseBrokerAddress } from '../../../nats/address.js';
 import { connectNats } from '../../../nats/client.js';
 import { type Envelope, payloadText } from '../../node-api/envelope.js';
 import type { Message } from '../../node-api/message.js';
-import { BATCH_DEST, createBatcher, EVENT_DEST, formatBatchLine } from '../batch.js';
+import { BATCH_DEST, createBatcher, EVENT_DEST, formatBatchLine, OVERSIZED_DEST } from '../batch.js';
 import { readDeliveryHeader } from '../order-headers.js';
 
 /** A node's own end of the node protocol. */
@@ -52,7 +52,10 @@ export async function connectToBroker({ guard, end }: ServedProcess): Promise<Se
   return {
     capture: serializeToLazyJson,
     publish(dest, seq, seen, payload) {
-      const line = formatBatchLine(dest, seq, seen, payloadText(payload));
+      let line = formatBatchLine(dest, seq, seen, payloadText(payload));
+      // The broker would refuse it, and the harness would see only that a publication is missing.
+      if (3 * line.length > client.maxPayload() && Buffer.byteLength(line) > client.maxPayload())
+        line = formatBatchLine(OVERSIZED_DEST, seq, seen, String(Buffer.byteLength(line)));
       // A UTF-16 code unit takes at most three bytes in UTF-8.
       batcher.add(line, 3 * line.length);
     },

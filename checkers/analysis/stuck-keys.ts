@@ -1,0 +1,94 @@
+/**
+ * Progress is judged for each key and each kind of update. A key is stuck if, after the faults, no such update of it takes effect any
+ * more, and they keep meeting a conflict although no other update of the key is running. It is also stuck if every node keeps turning
+ * them away while other keys are served. src/run/drivers/troubled-keys.ts gathers the evidence in a calm phase.
+ */
+
+import type { History } from '../../src/history/history.js';
+import { meaningOf, vocabularyEntryOf } from '../../src/history/meaning.js';
+import { withCheckFields } from '../../src/history/meaning-view.js';
+import { isConflictCode, isTurnedAwayCode, listUpdateKeys } from '../../src/history/update-keys.js';
+import { isUpdateIn } from '../../src/history/updates.js';
+import { getOrCreate } from '../../src/support/collections.js';
+import { joinWithAnd, truncateText } from '../../src/support/format-text.js';
+import { faultImpactOf } from '../core/exercise/faults.js';
+import { oncePerHistory } from './once-per-history.js';
+import { operationClassesOf } from './operation-classes.js';
+import { isExpected } from './operation-steps.js';
+import { clientOperationsOf } from './operations.js';
+import { MIN_FAILURES_OF_KIND } from './thresholds.js';
+
+export interface StuckKey {
+  name: string;
+  key: string;
+  isConflict: boolean;
+  /** The failed updates, as indexes into `clientOperationsOf`, and the time that they span, in ns. */
+  attempts: number[];
+  length: number;
+}
+
+/** Returns the keys that were stuck at the end of a run of a user's system, however briefly. The longest come first. */
+export const stuckKeysOf = oncePerHistory((recorded: History): StuckKey[] => {
+  if (recorded.header.custom === undefined) return [];
+  const history = withCheckFields(recorded);
+  const { spec, nodes } = history.header;
+  const { invoke, end, at, args, isHarness } = clientOperationsOf(history);
+  const classes = operationClassesOf(history);
+  if (!classes.some(({ code }) => isConflictCode(code) || isTurnedAwayCode(code))) return [];
+  const { lastEnd } = faultImpactOf(history);
+  const updates = [...invoke.keys()].filter((i) => !isHarness(i) && isUpdateIn(spec, args(i)));
+  const meaningAt = (i: number) => meaningOf(spec, String(args(i).do));
+  const byKey = new Map<string, number[]>();
+  for (const i of updates)
+    for (const key of listUpdateKeys(meaningAt(i), args(i))) getOrCreate(byKey, key, () => []).push(i);
+  const isServed = (i: number) => classes[i].class === 'acknowledged';
+  const lastServed = new Map(updates.filter(isServed).map((i) => [args(i).do, i]));
+  const found: StuckKey[] = [];
+  for (const [key, all] of byKey) {
+    const alone = listAlone(all, invoke, end);
+    for (const [name, sent] of Map.groupBy(all, (i) => String(args(i).do))) {
+      const since = Math.max(lastEnd, end[sent.findLast(isServed) ?? -1] ?? -1);
+      const failed = sent.filter(
+        (i) => invoke[i] > since && alone.has(i) && !classes[i].isDeclared && !isExpected(history, i),
+      );
+      const add = (isConflict: boolean, attempts: number[], last = attempts.at(-1)!) => {
+        const length = history.time[invoke[last]] - history.time[invoke[attempts[0]]];
+        if (attempts.length >= MIN_FAILURES_OF_KIND) found.push({ name, key, isConflict, attempts, length });
+      };
+      add(
+        true,
+        failed.filter((i) => isConflictCode(classes[i].code)),
+      );
+      const refused = failed.filter((i) => isTurnedAwayCode(classes[i].code));
+      const lastTries = nodes.map((node) => refused.findLast((i) => history.participants[at[i]] === node) ?? -1);
+      const isKnownKey = key !== '' && vocabularyEntryOf(meaningAt(sent[0])) !== undefined;
+      if (isKnownKey && !lastTries.includes(-1) && lastServed.get(name)! > refused[0])
+        add(false, refused, Math.min(...lastTries));
+    }
+  }
+  return found.sort((a, b) => b.length - a.length);
+});
+
+/** Returns the operations that overlap none of the others. They are in the order of their invocations. */
+function listAlone(operations: readonly number[], invoke: Int32Array, end: Int32Array): Set<number> {
+  const alone = new Set<number>();
+  let busyUntil = -1;
+  for (const [k, i] of operations.entries()) {
+    const ends = end[i] < 0 ? Infinity : end[i];
+    if (invoke[i] > busyUntil && !(invoke[operations[k + 1]] < ends)) alone.add(i);
+    busyUntil = Math.max(busyUntil, ends);
+  }
+  return alone;
+}
+
+const MAX_NAMED_KEYS = 5;
+
+/** Returns a clause about the first of these, which also names the other keys that are stuck in the same way. */
+export function describeStuckKeys(stuck: readonly StuckKey[]): string {
+  const [{ name, isConflict }] = stuck;
+  const alike = stuck.filter((one) => one.name === name && one.isConflict === isConflict);
+  const keys = alike.some(({ key }) => key === '') ? [] : alike.map(({ key }) => truncateText(key, 40)).sort();
+  const named = keys.length > MAX_NAMED_KEYS ? [...keys.slice(0, MAX_NAMED_KEYS), 'others'] : keys;
+  const subject = `"${name}" no longer works${keys.length === 0 ? '' : ` for ${joinWithAnd(named)}`}`;
+  return `${subject}: ${isConflict ? 'it meets a conflict although no other update competes with it' : 'every node turns it away, but serves other keys'}`;
+}

@@ -1,0 +1,2 @@
+system: ./system.mjs
+workload: {operations: 60, clients: 4}

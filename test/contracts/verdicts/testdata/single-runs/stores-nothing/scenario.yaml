@@ -1,0 +1,2 @@
+system: ./system.yaml
+workload: {operations: 60}
