@@ -157,7 +157,7 @@ function checkAnalysis(analysis: StoreAnalysis, guarantee: ClientGuarantee): Fin
     }
   } else if (resolution.is === 'ambiguous') {
     const why = `several writes may explain what ${explainer.formatOwned(links.access[resolution.link])} returned, and there are too many such reads to try every choice. ${UNIQUE_VALUES}, and delete less often`;
-    findings.unjudged(rules.stale, 'ambiguous', why, 'unstated-assumption');
+    findings.unjudged(rules.stale, 'ambiguous', why, 'too-many-choices');
   } else if (resolution.is === 'too-large') findings.unjudged(rules.stale, 'budget', TOO_STALE, 'memory-limit');
   else {
     const [olderRead] = KNOWN_WRITES[guarantee].flatMap((how) => analysis.olderReads[how] ?? []);
@@ -172,7 +172,8 @@ function checkAnalysis(analysis: StoreAnalysis, guarantee: ClientGuarantee): Fin
   } else if (firstFailed !== undefined) leaveToCausalOrder(explainer.explainUnwritten(firstFailed)[0]);
   if (unclear !== undefined) {
     const why = `${explainer.formatOwned(unclear.read)} (event ${log.end[links.owner[unclear.read]]}) ${UNCLEAR_READS[unclear.why]}`;
-    findings.unjudged(rules.stale, 'ambiguous', why, 'unstated-assumption');
+    const code = unclear.why === 'too-many-missing' ? 'too-many-choices' : 'unstated-assumption';
+    findings.unjudged(rules.stale, 'ambiguous', why, code);
   }
   if (isCausal && assumedInitialValue !== undefined)
     findings.unjudged(

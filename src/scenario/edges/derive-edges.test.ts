@@ -78,6 +78,18 @@ test.each([
   }
 });
 
+test.each([[[2]], [[3]], [[5]]])('no script on %j nodes writes a unique value twice', (nodeCounts) => {
+  const operations = {
+    save: { means: 'write', args: { key: { text: ['k', { int: [0, 2] }] } } },
+    load: { means: 'read' },
+  };
+  const system = openSystem({ operations, nodeCounts, tolerates: { crashes: true }, checks: ['causal-order'] });
+  for (const { name, document } of deriveEdgeScenarios(system)) {
+    const values = [document.steps ?? []].flat().flatMap((step) => Object(step).do?.save?.value ?? []);
+    expect({ name, values }).toEqual({ name, values: [...new Set(values)] });
+  }
+});
+
 test('a script waits for service, and ends by reading each key that it wrote at each node', () => {
   const operations = {
     save: { means: 'write', args: { key: { int: [100, 999] } } },

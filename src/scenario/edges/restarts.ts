@@ -65,14 +65,16 @@ export function interruptRecovery(given: EdgeBasis): Edge[] {
   const { contacts, updates, reads } = basis;
   const ledger = findLedger(basis);
   const script = createScript(basis, 100);
+  const valuesPerContact = 2 * INTERRUPTED_WRITES.length * Object.keys(basis.system.operations).length;
   /** A node need not make every kind of disk call. */
   const crashAt = (disk: DiskCall, nth: number, keys?: Fields) => ({
     fault: { when: { disk, nth }, crash: 'sender', for: DOWNTIME, optional: true, ...keys },
   });
   function callEach(operations: readonly string[], round: number): void {
-    for (const at of contacts)
+    // The contacts meet on one key, but each writes its own unique values.
+    for (const [i, at] of contacts.entries())
       for (const operation of withSourceOperations(basis, operations))
-        script.call(drawCall(basis, operation, at, { round }));
+        script.call(drawCall(basis, operation, at, { round, offset: i * valuesPerContact }));
   }
   function update(round: number, draws: number): void {
     if (ledger === undefined) return callEach(updates, draws);
@@ -81,8 +83,9 @@ export function interruptRecovery(given: EdgeBasis): Edge[] {
     script.move(move, { at: contacts[round % contacts.length], isHurried: true });
   }
   function read(draws: number): void {
-    if (ledger === undefined) callEach(reads, draws);
-    else script.readAccounts();
+    if (ledger !== undefined) script.readAccounts();
+    else if (reads.length > 0) callEach(reads, draws);
+    else script.readBack();
   }
 
   for (const [round, nth] of INTERRUPTED_WRITES.entries()) {
