@@ -1,4 +1,5 @@
 import type { AppContext } from '../../../app/context.js';
+import { EXIT } from '../../../app/exit-code.js';
 import { asPathArgument, formatCommandLine } from '../../../app/options/command-line.js';
 import { PROGRAM_OPTIONS } from '../../../app/options/option-table.js';
 import { formatOptions, type OptionFlags, pickFlags, type RunRequest } from '../../../app/options/run-request.js';
@@ -11,6 +12,7 @@ import type { History } from '../../../history/history.js';
 import type { Report } from '../../../report/report.js';
 import { isSimulatedByDefault } from '../../../run/host-traits.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import { pluralize } from '../../../support/pluralize.js';
 import { scenarioOfSeed } from '../explore/scenario-source.js';
 import { listViolatedRules } from '../explore/tally.js';
 import type { ExploreReport } from '../session/explore-report.js';
@@ -68,8 +70,8 @@ export async function searchAfterScenarios(
   const { out, jobs, node, transport, simulator, mix, client, blackBox, config, mutant } = request;
   const wanted = derived ? MEMBER_SEARCH_SEEDS_PER_SEED * derived.seeds : countNodeSeeds(nameOrPath, request);
   const failedSeed = isSelection({ notRun }) ? request.lastFailed?.searchSeed : undefined;
-  const usual =
-    request.for === undefined ? { seeds: Math.min(MAX_CONFORMANCE_SEARCH_SEEDS, wanted) } : { for: request.for };
+  const seeds = Math.min(MAX_CONFORMANCE_SEARCH_SEEDS, wanted);
+  const usual = request.for === undefined ? { seeds } : { for: request.for };
   const extent = failedSeed === undefined ? usual : { seeds: 1 };
   const search: RunRequest = {
     ...{ out, jobs, node, transport, simulator, mix, client, blackBox, config, mutant },
@@ -94,6 +96,10 @@ export async function searchAfterScenarios(
     });
     // The report says which seed could not be simulated.
     if (error !== undefined && report.exploration.stop?.reason !== 'not-simulable') throw error;
+    const { runs, unknown } = report.exploration.tally;
+    // A few seeds need not exercise every check or fault.
+    if (request.for !== undefined && code === EXIT.undecided && runs < seeds && unknown === 0)
+      return { problem: `--for left time for ${pluralize(runs, 'seed')}, which is too few to decide.` };
     return { report, code, failures };
   } catch (error) {
     // A system file may leave its programs or its configuration to its scenarios.
