@@ -25,15 +25,16 @@ const exiting = (code: number, text = '') => ({ code, report: expect.stringConta
 
 describe('a correct system passes', () => {
   test.each([
-    ['its amounts are far above the default ones', 'rents'],
-    ['it checks only serializability', 'cells'],
     ['its clients stay with one node', 'stamp-cards'],
     ['its own scenario only reads', 'visits'],
-  ])('the whole suite if %s', async (_, system) => {
-    expect(await conform(system, ...SIMULATED)).toEqual(exiting(0, 'The generated search passed'));
+  ])('all scenarios if %s', async (_, system) => {
+    // With `--first`, no search follows.
+    expect(await conform(system, ...SIMULATED, '--first', '99')).toEqual(exiting(0, 'PASS'));
   });
 
   test.each([
+    ['its amounts are far above the default ones', 'rents', only('lost-replies', 'second-init')],
+    ['it checks only serializability', 'cells', only('unknown-fields', 'large-numbers', 'second-init')],
     ['it compares the final reads of a set', 'guest-lists', only('partitions')],
     [
       'a transaction takes several requests',
@@ -100,7 +101,7 @@ describe('a broken system does not pass', () => {
   });
 });
 
-test('--for spends the remaining time on the search', async () => {
-  const result = await conform('cells', '--sim', '--no-shrink', '--for', '30s');
-  expect(result).toEqual(exiting(0, 'The generated search passed'));
+test('--for spends the remaining time on the search, which outlasts a timeout that no scenario does', async () => {
+  const result = await conform('split-brain', '--sim', '--no-shrink', '--config', 'timeoutMs=20000', '--for', '1h');
+  expect(result).toEqual(exiting(1, 'The generated search failed'));
 });

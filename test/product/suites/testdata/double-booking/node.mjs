@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline';
 
-let me, _peers, config, seen;
+let me, config, seen;
 const write = (line) => console.log(JSON.stringify({ ...line, seen }));
 const send = (dest, body) => write({ src: me, dest, body });
 const reply = (m, body) => send(m.src, { ...body, in_reply_to: m.body.msg_id });
@@ -9,7 +9,6 @@ createInterface({ input: process.stdin }).on('line', (line) => {
   seen = m.id;
   if (m.body.type === 'init') {
     ({ node_id: me, config } = m.body);
-    _peers = m.body.node_ids.filter((id) => id !== me);
     on.init?.();
     reply(m, { type: 'init_ok' });
   } else if (Object.hasOwn(on, m.body.type)) on[m.body.type](m, m.body);

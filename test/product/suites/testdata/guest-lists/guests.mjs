@@ -8,7 +8,10 @@ createInterface({ input: process.stdin }).on('line', (line) => {
   const { type, party, guest } = body;
   const send = (dest, body) => console.log(JSON.stringify({ src: me, dest, body }));
   const reply = (fields) => send(src, { ...fields, in_reply_to: body.msg_id });
-  if (type === 'init') return ((others = body.node_ids.filter((node) => node !== me)), reply({ type: 'init_ok' }));
+  if (type === 'init') {
+    others = body.node_ids.filter((node) => node !== me);
+    return reply({ type: 'init_ok' });
+  }
   if (!['invite', 'guests', 'invited'].includes(type)) return reply({ type: 'error', code: 10 });
   if (party === undefined || (type === 'invite' && guest === undefined)) return reply({ type: 'error', code: 12 });
   const list = parties.getOrInsert(party, new Set());

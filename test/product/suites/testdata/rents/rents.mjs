@@ -3,7 +3,10 @@ import { createInterface } from 'node:readline';
 
 let cents;
 function answer({ type, config, from, to, amount }) {
-  if (type === 'init') return ((cents = config.balances), { type: 'init_ok' });
+  if (type === 'init') {
+    cents = config.balances;
+    return { type: 'init_ok' };
+  }
   if (type === 'books') return { type: 'books_ok', balances: cents };
   if (type !== 'remit') return { type: 'error', code: 10 };
   if (!Object.hasOwn(cents, from) || !Object.hasOwn(cents, to) || !Number.isSafeInteger(amount) || amount < 1)

@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline';
 
-let me, _peers, _config, seen;
+let me, config, seen;
 const write = (line) => console.log(JSON.stringify({ ...line, seen }));
 const send = (dest, body) => write({ src: me, dest, body });
 const reply = (m, body) => send(m.src, { ...body, in_reply_to: m.body.msg_id });
@@ -8,15 +8,14 @@ createInterface({ input: process.stdin }).on('line', (line) => {
   const m = JSON.parse(line);
   seen = m.id;
   if (m.body.type === 'init') {
-    ({ node_id: me, _config } = m.body);
-    _peers = m.body.node_ids.filter((id) => id !== me);
+    ({ node_id: me, config } = m.body);
     on.init?.();
     reply(m, { type: 'init_ok' });
   } else if (Object.hasOwn(on, m.body.type)) on[m.body.type](m, m.body);
   else reply(m, { type: 'error', code: 10 });
 });
 
-// Registers on n1. BUG: a node that has not heard from n1 within a second serves the request from its own, empty copy.
+// Registers on n1. BUG: a node that has not heard from n1 in time serves the request from its own, empty copy.
 const data = new Map();
 const waiting = new Map();
 let count = 0;
@@ -35,7 +34,7 @@ function route(m) {
   if (me === 'n1') return reply(m, perform(m.body));
   waiting.set(++count, m);
   send('n1', { type: 'forward', id: count, request: m.body });
-  setTimeout(finish, 1000, count);
+  setTimeout(finish, config.timeoutMs, count);
 }
 const on = {
   read: route,

@@ -2,11 +2,15 @@
 import { createInterface } from 'node:readline';
 
 let setting = null;
+function change(value, reply) {
+  setting = value;
+  return reply;
+}
 const handlers = {
   init: () => ({}),
-  dial: ({ value = null }) => ((setting = value), {}),
-  adjust: ({ from, to = null }) => (setting === from ? ((setting = to), { ok: true }) : { ok: false }),
-  reset: () => ((setting = null), {}),
+  dial: ({ value = null }) => change(value, {}),
+  adjust: ({ from, to = null }) => (setting === from ? change(to, { ok: true }) : { ok: false }),
+  reset: () => change(null, {}),
   display: () => ({ value: setting }),
 };
 createInterface({ input: process.stdin }).on('line', (line) => {

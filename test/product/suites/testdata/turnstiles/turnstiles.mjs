@@ -20,7 +20,10 @@ createInterface({ input: process.stdin }).on('line', (line) => {
   if (body.type === 'init') return reply({ type: 'init_ok' });
   if (body.type === 'pass')
     return send(src, { type: 'back', ticket: body.ticket, answer: serve(body.request, body.ticket) });
-  if (body.type === 'back') return (open.get(body.ticket)?.(body.answer), open.delete(body.ticket));
+  if (body.type === 'back') {
+    open.get(body.ticket)?.(body.answer);
+    return open.delete(body.ticket);
+  }
   const ticket = `${me}-${++tickets}`;
   if (me === 'n1') return reply(serve(body, ticket));
   open.set(ticket, reply);

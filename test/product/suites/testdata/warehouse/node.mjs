@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline';
 
-let me, _peers, _config, seen;
+let me, seen;
 const write = (line) => console.log(JSON.stringify({ ...line, seen }));
 const send = (dest, body) => write({ src: me, dest, body });
 const reply = (m, body) => send(m.src, { ...body, in_reply_to: m.body.msg_id });
@@ -8,8 +8,7 @@ createInterface({ input: process.stdin }).on('line', (line) => {
   const m = JSON.parse(line);
   seen = m.id;
   if (m.body.type === 'init') {
-    ({ node_id: me, _config } = m.body);
-    _peers = m.body.node_ids.filter((id) => id !== me);
+    me = m.body.node_id;
     on.init?.();
     reply(m, { type: 'init_ok' });
   } else if (Object.hasOwn(on, m.body.type)) on[m.body.type](m, m.body);
