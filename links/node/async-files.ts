@@ -2,6 +2,7 @@
  * Replaces the callback and promise functions of node:fs. Each calls its synchronous counterpart at once and reports the
  * outcome later, in virtual time. Node.js builds its file streams on the callback functions, so those follow.
  */
+import { EventEmitter } from 'node:events';
 import fs from 'node:fs';
 import { promisify } from 'node:util';
 import { bindContext, completeLater } from './event-loop.js';
@@ -9,6 +10,7 @@ import { runWithoutBlocking, toBytes } from './files.js';
 import { incarnation } from './incarnation.js';
 import { nodeError, realRequire, replaceProperties, requireFunction, type Untyped } from './real.js';
 import { refuseMethods } from './refusals.js';
+import { createRefusingPrototype } from './stand-in.js';
 import { isStdin, whenStdinReadable } from './stdio.js';
 
 const untypedFs: Untyped = fs;
@@ -97,6 +99,9 @@ const HANDLE_METHODS = {
   writev: 'writev',
 };
 
+const FILE_HANDLE = createRefusingPrototype('a FileHandle', EventEmitter.prototype);
+const isFileHandle = (value: unknown) => Object.prototype.isPrototypeOf.call(FILE_HANDLE, value as object);
+
 function createFileHandle(fd: number) {
   const whileOpen =
     (call: (...args: Untyped[]) => Promise<unknown>) =>
@@ -108,12 +113,15 @@ function createFileHandle(fd: number) {
     fd,
     fs: { ...fs, close: (_fd: number, done: () => void) => handle.close().then(done, done) },
   });
-  const handle: Untyped = {
+  const handle: Untyped = Object.create(FILE_HANDLE);
+  Object.assign(handle, new EventEmitter(), {
     fd,
     async close() {
       if (handle.fd === -1) return;
       handle.fd = -1;
-      await runAsPromise('close', fd);
+      const closed = runAsPromise('close', fd);
+      handle.emit('close');
+      await closed;
     },
     [Symbol.asyncDispose]: () => handle.close(),
     createReadStream: (options: object) => fs.createReadStream('', streamOptions(options)),
@@ -122,7 +130,7 @@ function createFileHandle(fd: number) {
       realRequire('node:readline').createInterface({ input: handle.createReadStream(options), crlfDelay: Infinity }),
     writeFile: whileOpen((fd, data, options) => writeFileAsPromise('writeFile', fd, data, options)),
     appendFile: whileOpen((fd, data, options) => writeFileAsPromise('appendFile', fd, data, options)),
-  };
+  });
   for (const [method, name] of Object.entries(HANDLE_METHODS))
     handle[method] = whileOpen((...args) => runAsPromise(name, ...args));
   return handle;
@@ -135,6 +143,14 @@ export function installAsyncFiles(): void {
     const asPromise = (...args: unknown[]) => runAsPromise(name, ...args);
     replaceProperties(fs, { [name]: Object.assign(createCallbackFunction(name), { [promisify.custom]: asPromise }) });
     if (name in fs.promises) replaceProperties(fs.promises, { [name]: asPromise });
+  }
+  // Node.js accepts only its own class of handles for `fd`.
+  for (const name of ['createReadStream', 'createWriteStream']) {
+    const create = untypedFs[name];
+    replaceProperties(fs, {
+      [name]: (path: unknown, options: Untyped) =>
+        isFileHandle(options?.fd) ? options.fd[name](options) : create(path, options),
+    });
   }
   untypedFs.realpath.native = untypedFs.realpath;
   replaceProperties(fs.promises, {

@@ -26,6 +26,7 @@ import {
   readModuleSource,
   requireResolverOf,
 } from './sources.js';
+import { refuseMissingMembers } from './stand-in.js';
 import { adoptRunner, listRunnerPreloads, runnerName } from './typescript.js';
 
 const registry = perIncarnation(() => ({
@@ -64,6 +65,7 @@ export function replaceStandIns(find: typeof findStandIn): void {
 }
 
 const REFUSED_MODULES = new Map([
+  ['node:domain', 'captures uncaught exceptions'],
   ['node:ffi', 'calls native code'],
   ['node:quic', 'opens UDP sockets'],
   ['node:repl', 'reads a terminal'],
@@ -85,7 +87,7 @@ function compileInFile(source: string, parameters: string[], file: string, lineO
   return vm.compileFunction(source, parameters, {
     filename: file,
     lineOffset,
-    importModuleDynamically: (specifier: string) => importDynamically(specifier, file),
+    importModuleDynamically: createImporter(file),
   } as vm.CompileFunctionOptions);
 }
 
@@ -94,17 +96,23 @@ function compileInFile(source: string, parameters: string[], file: string, lineO
 /** All incarnations call the same compiled function, so they also share its optimized code. */
 const compileCommonJs = memoize((file) => compileInFile(readCommonJs(file), COMMONJS_PARAMETERS, file));
 
+/** The link calls no hook for a type of file. */
+const EXTENSIONS = new Proxy({}, { set: () => refuse('registers a module loader') });
+
+const COMMONJS_MODULE = { isPreloading: false };
+refuseMissingMembers(COMMONJS_MODULE, Module.prototype, 'a CommonJS module');
+
 function createRequire(file: string): NodeJS.Require {
-  const require = (specifier: string) => {
+  function require(specifier: string) {
     const id = requireResolverOf(file)(specifier);
     return loadShared(specifier, id, file) ?? loadCommonJs(id, registry().commonJs[file]);
-  };
+  }
   const { commonJs: cache, entryPoint } = registry();
   return Object.assign(require, {
     resolve: nativeRequireOf(file).resolve,
     cache,
     main: cache[entryPoint],
-    extensions: {} as Untyped,
+    extensions: EXTENSIONS as Untyped,
   });
 }
 
@@ -115,7 +123,17 @@ function loadCommonJs(file: string, parent?: object): Untyped {
   if (format === 'module' && runnerName() === undefined) return requireEsModule(file);
   const id = file === entryPoint ? '.' : file;
   const path = dirname(file);
-  const module: Untyped = { id, filename: file, path, exports: {}, loaded: false, parent, children: [], paths: [] };
+  const module: Untyped = {
+    __proto__: COMMONJS_MODULE,
+    id,
+    filename: file,
+    path,
+    exports: {},
+    loaded: false,
+    parent,
+    children: [],
+    paths: [],
+  };
   cache[file] = module;
   try {
     module.require = createRequire(file);
@@ -204,7 +222,7 @@ function createEsModule(file: string): vm.Module {
     const header = split && `${split.header}\n// ${++headerCount}`;
     return new vm.SourceTextModule(header ?? text, {
       identifier: file,
-      importModuleDynamically: ((specifier: string) => importDynamically(specifier, file)) as Untyped,
+      importModuleDynamically: createImporter(file) as Untyped,
       initializeImportMeta(meta: Untyped) {
         if (split === undefined) Object.assign(meta, describeModule(file));
         else meta.runBody = compileBody(file, split).bind(undefined, describeModule(file));
@@ -246,7 +264,10 @@ function linkModule(root: vm.Module): void {
   if (!isUnlinked(root)) return;
   const unlinked = new Set([root]);
   for (const module of unlinked) {
-    const dependencies = module.moduleRequests.map(({ specifier }) => findEsModule(specifier, module.identifier));
+    const dependencies = module.moduleRequests.map((request) => {
+      requirePlainImport(request, module.identifier);
+      return findEsModule(request.specifier, module.identifier);
+    });
     module.linkRequests(dependencies);
     for (const dependency of dependencies.filter(isUnlinked)) unlinked.add(dependency);
   }
@@ -294,9 +315,32 @@ function markAsEsModule(module: vm.Module): object {
   return evaluateNow(marked);
 }
 
-function importDynamically(specifier: string, parent: string): Promise<vm.Module> {
-  const imported = importModule(specifier, parent);
-  return runnerName() === 'tsx' ? imported.then(unwrapCompiledModule) : imported;
+interface ImportRequest {
+  specifier: string;
+  attributes?: Record<string, string | undefined>;
+  phase?: string;
+}
+
+/** The link can only evaluate JavaScript and JSON. Other phases and types, also those of later releases, are refused. */
+function requirePlainImport({ specifier, attributes = {}, phase = 'evaluation' }: ImportRequest, parent: string): void {
+  if (phase !== 'evaluation') refuse(`uses an import of the phase "${phase}"`, locateImport(specifier, parent));
+  for (const [key, value] of Object.entries(attributes))
+    if (key !== 'type' || value !== 'json')
+      refuse(`imports a module with ${key} "${value}"`, locateImport(specifier, parent));
+}
+
+/** Returns the function behind `import()` in a file. */
+function createImporter(parent: string) {
+  return (
+    specifier: string,
+    _referrer: unknown,
+    attributes: ImportRequest['attributes'] = {},
+    phase = 'evaluation',
+  ) => {
+    requirePlainImport({ specifier, attributes, phase }, parent);
+    const imported = importModule(specifier, parent);
+    return runnerName() === 'tsx' ? imported.then(unwrapCompiledModule) : imported;
+  };
 }
 
 /** Under tsx, import() gives the original exports of an ES module that was compiled to CommonJS, including the default one. */

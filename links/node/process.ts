@@ -1,6 +1,7 @@
 /** Gives each incarnation the behavior of a process of its own: environment, output, exit and uncaught exceptions. */
 import { Console } from 'node:console';
 import fs from 'node:fs';
+import { Socket } from 'node:net';
 import { constants } from 'node:os';
 import { Writable } from 'node:stream';
 import { inspect, parseEnv } from 'node:util';
@@ -15,6 +16,7 @@ import {
   unwind,
 } from './incarnation.js';
 import { replaceAccessor, replaceProperties, type Untyped } from './real.js';
+import { refuseMissingMembers } from './stand-in.js';
 import { outputFrameOf, stdinStream } from './stdio.js';
 
 /** A preloaded ts-node replaces `process.emit` with a function that exits on an uncaught exception. */
@@ -23,8 +25,16 @@ const IGNORED_SIGNALS = ['SIGCHLD', 'SIGCONT', 'SIGPIPE', 'SIGURG', 'SIGWINCH'];
 
 const status = perIncarnation(() => ({ exiting: false }));
 
+class OutputStream extends Writable {}
+// In a real process, a pipe is a socket.
+refuseMissingMembers(OutputStream.prototype, Socket.prototype, 'an output stream');
+
+/** Only the global console has these. They do nothing without an inspector. */
+const { profile, profileEnd, timeStamp, context, createTask } = console as Untyped;
+const CONSOLE_EXTRAS = { Console, profile, profileEnd, timeStamp, context, createTask };
+
 function createOutputStream(fd: number): Writable {
-  const stream = new Writable({
+  const stream = new OutputStream({
     decodeStrings: false,
     write(chunk, _encoding, done) {
       sendFrame(outputFrameOf(fd), chunk);
@@ -65,6 +75,7 @@ export function exitProgram(code: number | string | undefined, cause?: string): 
 export function reportUncaught(error: Untyped, origin = 'uncaughtException'): void {
   if (incarnation.ended) return;
   try {
+    emit('uncaughtExceptionMonitor', error, origin);
     if (!emit('uncaughtException', error, origin)) exitProgram(1, logException(error));
   } catch (listenerError) {
     endIncarnation('exit 7', logException(listenerError));
@@ -108,7 +119,7 @@ export function installProcess(onUncaught: () => void): void {
     _eventsCount: () => 0,
     _maxListeners: () => undefined,
   });
-  definePerIncarnation(globalThis, { console: () => Object.assign(new Console(stdout(), stderr()), { Console }) });
+  definePerIncarnation(globalThis, { console: () => Object.assign(new Console(stdout(), stderr()), CONSOLE_EXTRAS) });
   installWebStorage();
   replaceProperties(process, {
     exit(code?: number) {
@@ -127,6 +138,8 @@ export function installProcess(onUncaught: () => void): void {
         onUncaught();
         return true;
       }
+      // `reportUncaught` emits it.
+      if (name === 'uncaughtExceptionMonitor') return true;
       if (name === 'warning' && args[0]?.name !== 'ExperimentalWarning') sendFrame('log', `${args[0]}\n`);
       return incarnation.ended || emit(name, ...args);
     },

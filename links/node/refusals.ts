@@ -204,6 +204,12 @@ export function installRefusals(): void {
   restrictLocks((globalThis as Untyped).navigator);
   refuseMethods(process, 'dlopen', 'loads a native add-on');
   refuseMethods(process, 'execve', 'replaces its process');
+  // These would see the simulator's own exceptions and event loop.
+  refuseMethods(
+    process,
+    'setUncaughtExceptionCaptureCallback addUncaughtExceptionCaptureCallback getActiveResourcesInfo _getActiveHandles _getActiveRequests',
+    (name) => `calls process.${name}()`,
+  );
   const port = MessagePort.prototype;
   for (const target of [port, BroadcastChannel.prototype])
     refuseMethods(target, 'postMessage', 'posts to a message port');

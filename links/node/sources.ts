@@ -46,6 +46,8 @@ export const importResolverOf = memoize((file) =>
     const url = import.meta.resolve(specifier, pathToFileURL(file).href);
     if (url.startsWith('node:')) return url;
     if (!url.startsWith('file:')) refuse(`imports a ${url.split(':')[0]}: URL`, locateImport(specifier, file));
+    // Node.js loads a file anew for each query or fragment.
+    if (/[?#]/.test(url)) refuse('imports a module with a query or a fragment', locateImport(specifier, file));
     const path = fileURLToPath(url);
     if (realFs.statSync(path, { throwIfNoEntry: false })?.isFile()) return path;
     // The `imports` or `exports` of a package may also name a file that has not been compiled.
@@ -75,6 +77,7 @@ function hasModuleSyntax(text: string): boolean {
 export const readModuleSource = memoize((file): ModuleSource => {
   const extension = extname(file);
   if (extension === '.node') refuse(`loads the native add-on ${basename(file)}`);
+  if (extension === '.wasm') refuse(`imports the WebAssembly module ${basename(file)}`, '');
   const raw = realFs.readFileSync(file, 'utf8').replace(/^\uFEFF/, '');
   if (extension === '.json') return { format: 'json', text: raw };
   if (runnerName() !== undefined && isTypeScriptFile(file)) {

@@ -3,19 +3,32 @@ import { refuse } from './incarnation.js';
 import type { Untyped } from './real.js';
 
 /** Returns a prototype that refuses to read any property that it does not have. `kind` names the original, as in "a NATS message". */
-export function createRefusingPrototype(kind: string): object {
-  const refusing = new Proxy(
-    {},
-    {
-      get: (target, key, receiver) =>
-        typeof key === 'symbol' || key in target
-          ? Reflect.get(target, key, receiver)
-          : refuse(`uses "${key}" of ${kind}`),
-    },
-  );
+export function createRefusingPrototype(kind: string, parent: object = Object.prototype): object {
+  const refusing = new Proxy(Object.create(parent), {
+    get: (target, key, receiver) =>
+      typeof key === 'symbol' || key in target
+        ? Reflect.get(target, key, receiver)
+        : refuse(`uses "${key}" of ${kind}`),
+  });
   // `await`, JSON.stringify() and inspect() look for these on every object.
   const absent = ['then', 'toJSON', 'href', 'inspect'].map((key) => [key, { value: undefined, writable: true }]);
   return Object.create(refusing, Object.fromEntries(absent));
+}
+
+/**
+ * Makes a prototype refuse the public members of `original` that it lacks. Unlike `createRefusingPrototype`, this suits objects on
+ * which libraries probe for members that Node.js does not have either, such as `module.hot`.
+ */
+export function refuseMissingMembers(prototype: object, original: object, kind: string): void {
+  for (const key of Object.getOwnPropertyNames(original).filter(
+    (name) => !name.startsWith('_') && !(name in prototype),
+  ))
+    Object.defineProperty(prototype, key, {
+      get: () => refuse(`uses "${key}" of ${kind}`),
+      set(value) {
+        Object.defineProperty(this, key, { value, writable: true, enumerable: true, configurable: true });
+      },
+    });
 }
 
 /**

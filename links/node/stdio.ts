@@ -1,6 +1,8 @@
 /** The standard input of a node that uses the stdio transport. Each delivery is one line of it. */
+import { Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import { awaitInput, incarnation, perIncarnation, unwindIfEnded } from './incarnation.js';
+import { refuseMissingMembers } from './stand-in.js';
 
 const STREAM_NAMES = ['stdin', 'stdout', 'stderr'];
 
@@ -27,11 +29,15 @@ const input = perIncarnation(() => ({
   reads: [] as (() => void)[],
 }));
 
+class InputStream extends Readable {}
+// In a real process, a pipe is a socket.
+refuseMissingMembers(InputStream.prototype, Socket.prototype, 'process.stdin');
+
 /** Returns `process.stdin`. */
 export function stdinStream(): Readable {
   const state = input();
   if (state.stream !== undefined) return state.stream;
-  const stream = new Readable({
+  const stream = new InputStream({
     read() {
       // On NATS it is empty. The real stdin would not do, because it ends only once in a process that serves many runs.
       if (incarnation.isStdio) state.isReading = true;

@@ -91,10 +91,9 @@ def _is_bypass(depth: int) -> bool:
     return sys._getframe(depth).f_globals.get('__package__') != __package__
 
 
-def _check_sqlite(database: Any) -> None:
-    name = os.fsdecode(database)
-    if name and ':memory:' not in name and 'mode=memory' not in name:
-        steps.refuse('opens an SQLite database')
+def _check_sqlite(_database: Any) -> None:
+    # Even in memory, SQLite has its own clock and its own random numbers.
+    steps.refuse('opens an SQLite database')
 
 
 def _check_mmap(fd: int, _length: int, access: int, _offset: int) -> None:

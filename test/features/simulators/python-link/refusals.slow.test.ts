@@ -23,6 +23,7 @@ const REFUSED: Record<string, string> = {
   'import multiprocessing as m; m.Process(target=print).start()': 'uses multiprocessing',
   ...(process.platform === 'linux' && { 'os.timerfd_create(time.CLOCK_MONOTONIC)': 'creates a kernel timer' }),
   "import sqlite3; sqlite3.connect(DATA + '/db')": 'opens an SQLite database',
+  "import sqlite3; sqlite3.connect(':memory:')": 'opens an SQLite database',
   "import mmap; f = open(DATA + '/map', 'w+b'); f.truncate(9); mmap.mmap(f.fileno(), 0)": 'maps a file into memory',
   "import io; io.FileIO(DATA + '/raw', 'w')": 'changes a file through a low-level interface',
   "os.symlink('a', DATA + '/b')": 'creates a symbolic link',
@@ -65,9 +66,8 @@ test('allows the harmless relatives of what it refuses', async () => {
         print(socket.gethostname(), source.read(), mmap.mmap(-1, 8), file=null)
     try: os.setxattr(DATA, 'unknown.label', b'')
     except (AttributeError, OSError): pass
-    print(sqlite3.connect(':memory:').execute('select 1').fetchone())
     serve()`);
-  expect(lines).toEqual(['not installed', '(1,)']);
+  expect(lines).toEqual(['not installed']);
 });
 
 test('does not take a helper script for a node that died', async () => {

@@ -13,6 +13,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Duplex } from 'node:stream';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { PYTHON, testWithLanguages } from '../../../support/examples/languages.js';
@@ -59,6 +60,56 @@ describe('Node.js', () => {
     const program = { 'node.mjs': `${read('list-api.mjs')}\nprintApi(${JSON.stringify(refused)});` };
     const simulated = printed(program).find((line) => line.startsWith('{'))!;
     expect(listUnreviewed(runForReal(program).lines[0]!, simulated, review)).toEqual([]);
+  });
+
+  test('the objects that the link builds have every member of the real ones, or refuse it', () => {
+    const objects = `
+      import fs from 'node:fs'; import { DATA, log, serve } from '../kit.cjs';
+      const require = (await import('node:module')).createRequire(import.meta.url);
+      const objects = {
+        handle: await fs.promises.open(import.meta.filename), timeout: setTimeout(() => {}), immediate: setImmediate(() => {}),
+        meta: import.meta, require, module: require('./module.cjs'), console, stats: fs.statSync(DATA),
+        stdin: process.stdin, stdout: process.stdout,
+      };`;
+    const withProgram = (source: string) => ({
+      'node.mjs': objects + source,
+      'module.cjs': 'module.exports = module;',
+    });
+    const listMembers = `
+      const list = (one) => one === null ? [] : [...Object.getOwnPropertyNames(one), ...list(Object.getPrototypeOf(one))];
+      log(JSON.stringify(Object.entries(objects).flatMap(([name, one]) => list(one).map((key) => name + '.' + key))));`;
+    const real: string[] = JSON.parse(runForReal(withProgram(`${listMembers} process.exit();`)).lines[0]!);
+    const simulated: string[] = JSON.parse(printed(withProgram(`${listMembers} serve();`))[0]!);
+    const isRefused = (member: string) => {
+      try {
+        simulate(withProgram(`objects.${member}; serve();`));
+        return false;
+      } catch (error) {
+        return String(error).includes(`uses "${member.split('.')[1]}" of`);
+      }
+    };
+    // A pipe has only one direction. Node.js tells streams apart by the members of the other, so those must stay undefined.
+    const isOfOtherDirection = (member: string) => member.startsWith('std') && member.split('.')[1]! in new Duplex();
+    const ignored = /\._|^std.*\.(connecting|server)$/;
+    const missing = real.filter(
+      (member) => !ignored.test(member) && !simulated.includes(member) && !isOfOtherDirection(member),
+    );
+    expect(missing.filter((member) => !isRefused(member))).toEqual([]);
+  });
+
+  test('refuses to import WebAssembly', () => {
+    const program = { 'node.mjs': "import './empty.wasm';", 'empty.wasm': '\0asm\x01\0\0\0' };
+    expect(() => simulate(program)).toThrow('it imports the WebAssembly module empty.wasm');
+  });
+
+  test('a file handle emits its events, and can back a stream', () => {
+    const program = `
+      const handle = await fs.promises.open(DATA + '/log', 'w');
+      handle.on('close', () => log('closed'));
+      await new Promise((resolve) => fs.createWriteStream(null, { fd: handle }).on('close', resolve).end('text'));
+      log(fs.readFileSync(DATA + '/log', 'utf8'));
+      serve();`;
+    expect(printed(program)).toEqual(['closed', 'text']);
   });
 
   test.each(refused)('refuses node:%s', (name) => {
