@@ -1,4 +1,5 @@
 import { createRequire } from 'node:module';
+import { inspect } from 'node:util';
 import { UsageError } from '../app/usage-error.js';
 import { check, type Log, type Property } from './exports.js';
 import type { Result } from './result.js';
@@ -22,9 +23,15 @@ export function toSatisfy(
 ): { pass: boolean; message(): string } {
   const isNot = (this as { isNot?: boolean } | undefined)?.isNot === true;
   const call = `expect(received)${isNot ? '.not' : ''}.toSatisfy(${formatProperty(property)})`;
-  // Vitest and jest-extended have a matcher with this name that takes a predicate. Keep that usage working.
-  if (typeof property === 'function')
-    return { pass: Boolean(property(received)), message: () => `${call}\n\nReceived: ${String(received)}` };
+  if (typeof property === 'function') {
+    const pass = Boolean(property(received));
+    return {
+      pass,
+      message: () => `${call}
+
+Received: ${inspect(received)}`,
+    };
+  }
   const result = withTrimmedStack(toSatisfy, () => evaluate(received, property));
   // A test framework shows no message for a matcher that passes.
   if (result.verdict === 'pass' && !isNot && result.notes?.length) console.warn(result.notes.join('\n'));
@@ -82,6 +89,7 @@ declare module 'expect' {
 }
 
 interface Expect {
+  (value: unknown): object;
   extend?(matchers: object): void;
 }
 
@@ -99,4 +107,25 @@ function findExpect(): Expect | undefined {
   }
 }
 
-findExpect()?.extend?.({ toSatisfy });
+type Matcher = (this: unknown, ...args: unknown[]) => unknown;
+type Matchers = { toSatisfy?: Matcher };
+
+/** Vitest and jest-extended have a matcher of this name for predicates. Such calls still go to theirs. */
+function installMatcher(expect: Expect): void {
+  const globals = globalThis as Record<symbol, { matchers?: Matchers } | undefined>;
+  const isVitest = globals[Symbol.for('expect-global')] !== undefined;
+  // Vitest's matchers are the methods of an assertion. Jest's get the received value first.
+  const table: Matchers =
+    (isVitest ? Object.getPrototypeOf(expect(undefined)) : globals[Symbol.for('$$jest-matchers-object')]?.matchers) ??
+    {};
+  const theirs = table.toSatisfy;
+  expect.extend?.({ toSatisfy });
+  const ours = table.toSatisfy;
+  if (theirs === undefined || ours === undefined) return;
+  table.toSatisfy = function (...args) {
+    return (typeof args[isVitest ? 0 : 1] === 'function' ? theirs : ours).apply(this, args);
+  };
+}
+
+const runningExpect = findExpect();
+if (runningExpect !== undefined) installMatcher(runningExpect);
