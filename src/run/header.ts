@@ -11,6 +11,7 @@ import { listSectionRequests } from '../scenario/section.js';
 import { VERSION } from '../support/package-root.js';
 import { sectionDriverOf } from './drivers/section-driver.js';
 import { listStepOperations } from './expectations.js';
+import { protectInheritedSecrets } from './inherited-secrets.js';
 import { recordSystem } from './recorded-system.js';
 import { testbedOf } from './testbed.js';
 
@@ -26,7 +27,7 @@ export function createRunHeader(
   const { accounts, groups } = testbedOf(scenario).describeBank(scenario, system);
   const { harness, services } = traitsOf(system.spec);
   const recorded = recordSystem(system);
-  return {
+  const header: Header = {
     touchstone: 'history',
     format: groups === undefined ? HISTORY_FORMAT : GROUPED_HISTORY_FORMAT,
     tool: VERSION,
@@ -59,6 +60,8 @@ export function createRunHeader(
     ...(where.date && { date: where.date }),
     identities: where.identities,
   };
+  protectInheritedSecrets(scenario, header);
+  return header;
 }
 
 /** Returns the scenario's document for the header of its history. */

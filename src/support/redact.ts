@@ -78,6 +78,8 @@ export interface Secret {
   isIssued?: boolean | undefined;
   /** Whether it is only in the caller's environment, and no program has inherited it. */
   isWithheld?: boolean | undefined;
+  /** Whether it is known to occur in no ordinary data, although it looks like a word. See src/run/inherited-secrets.ts. */
+  isInherited?: boolean | undefined;
   /** Whether it is also an ordinary word of the output, and so is masked only where it stands as a password. */
   isCommon?: boolean | undefined;
 }
@@ -99,6 +101,8 @@ export function addSecrets(added: readonly Secret[]): void {
     const known = secrets.get(secret.value);
     const isCommon = known?.isCommon || secret.isCommon;
     const isWithheld = secret.isWithheld && (known === undefined || known.isWithheld) ? true : undefined;
+    const isInherited = known?.isInherited || secret.isInherited;
+    if (isInherited !== known?.isInherited) masker = undefined;
     if (known === undefined || isCommon !== known.isCommon || isWithheld !== known.isWithheld) masker = undefined;
     if (secret.value.trim() !== '')
       secrets.set(secret.value, {
@@ -106,6 +110,7 @@ export function addSecrets(added: readonly Secret[]): void {
         isIssued: known?.isIssued || secret.isIssued,
         isCommon,
         isWithheld,
+        isInherited,
       });
   }
   if (secrets.size <= MAX_GENERATED) return;
@@ -185,7 +190,9 @@ export function matchesMasked(masked: string, text: string): boolean {
 export function createMasker(list: readonly Secret[]) {
   // The longest is first, because it may contain another.
   const forms = list.flatMap(listForms).sort((a, b) => b.length - a.length);
-  const distinctive = forms.filter((form) => !WORD_OR_NUMBER.test(form));
+  const inherited = list.filter(({ isInherited }) => isInherited).map(({ value }) => value);
+  const isWord = (form: string) => WORD_OR_NUMBER.test(form) && !inherited.includes(form);
+  const distinctive = forms.filter((form) => !isWord(form));
   // A word or number must stand alone, so that paths, times and the commands in a report stay valid.
   const alone = (word: string) =>
     String.raw`${word}(?![\w/-]|\.\w)(?<=(?:^|[^\w/.-]|//|\\[nrt]|\[[\d;]*m| -[a-z])${word})(?<!seeds? ${word})`;
@@ -194,7 +201,7 @@ export function createMasker(list: readonly Secret[]) {
   const afterLabel = ({ value }: Secret) =>
     String.raw`${quoteForRegExp(value)}(?!\w)(?<=(?:[Pp]ass(?:word)?|PASS(?:WORD)?|PWD)["']?[=:] ?["']?${quoteForRegExp(value)})`;
   const sources = [
-    ...forms.map((form) => (WORD_OR_NUMBER.test(form) ? alone(form) : quoteForRegExp(form))),
+    ...forms.map((form) => (isWord(form) ? alone(form) : quoteForRegExp(form))),
     ...list.flatMap(listNameRemnants),
     ...list.filter(({ value, isCommon }) => isCommon || COMMON_VALUE.test(value)).map(asPassword),
     ...list.filter(({ isCommon }) => isCommon).map(afterLabel),

@@ -5,7 +5,7 @@
  * and numbers never change, so a checker cannot tell the difference. A scenario gets back the secrets that its files name.
  *
  * A secret such as `postgres`, `1234` or `lock taken` may also be a word of a protocol or a rule, which must stay as it is.
- * It is replaced only where it stands as a password.
+ * It is replaced only where it stands as a password, unless a program inherits it: the run has then made sure that it is no such word.
  */
 
 import { getOrCreate } from './collections.js';
@@ -31,7 +31,10 @@ interface Spelling {
   needle: string;
 }
 
-function listSpellings({ value, name = 'password', isCommon, isWithheld }: Secret, vocabulary: string): Spelling[] {
+function listSpellings(
+  { value, name = 'password', isCommon, isWithheld, isInherited }: Secret,
+  vocabulary: string,
+): Spelling[] {
   const label = name.replace(/[^\w ]/g, '');
   const spell = (text: string, suffix = '', before = '', after = ''): Spelling => {
     const runs = (before + text.slice(0, MIN_CUT_LENGTH) + after).match(/[\w:@.-]+/g) ?? [''];
@@ -40,7 +43,8 @@ function listSpellings({ value, name = 'password', isCommon, isWithheld }: Secre
   // If no program has been given such words, they are in a history only by chance.
   const isPhrase = /^[a-z _-]+$/i.test(value) && (isWithheld || vocabulary.includes(`"${value}"`));
   const isTerm = isPhrase || /^[a-z]+[ _][a-z]+$/.test(value);
-  if (isCommon || isTerm || value.length < MIN_LENGTH || WORD_OR_NUMBER.test(value))
+  const mayBeData = isTerm || value.length < MIN_LENGTH || WORD_OR_NUMBER.test(value);
+  if (isCommon || (mayBeData && !isInherited))
     return [spell(value, '', ':', '@'), spell(value, '', `${name}=`), spell(value, '', `"${name}":"`, '"')];
   const inJson = (text: string) => JSON.stringify(text).slice(1, -1);
   const lines = value.split(/\s*\n\s*/).filter(({ length }) => length >= MIN_CUT_LENGTH);

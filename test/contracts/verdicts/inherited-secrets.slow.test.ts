@@ -1,0 +1,45 @@
+/** A secret that a node inherits reaches no output, whatever it looks like, or else the run is refused. */
+
+import { readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { resetSecrets } from '../../../src/support/redact.js';
+import { inProject, type Project, runProject } from '../../support/verdicts/project.js';
+
+afterEach(resetSecrets);
+
+const NODE = join(PACKAGE_ROOT, 'test/contracts/verdicts/testdata/login-node.mjs');
+
+const withPassword = (password: string): Project => ({
+  system: {
+    name: 'logins',
+    node: { command: ['node', NODE], transport: 'stdio', inheritEnv: ['DB_PASSWORD'] },
+    operations: { greet: {} },
+    checks: ['./rules.mjs'],
+  },
+  scenario: { host: 'sim', workload: { operations: 5 } },
+  rules: { 'rules.mjs': "export const always = { quotes: ({ result }) => assert.equal(result.login, 'other') };" },
+  env: { DB_PASSWORD: password },
+});
+
+test.each(['bluewhale', 'Otter', 'blue whale', 'x9!z', 'bluewhale42'])('the password %s is masked', (password) =>
+  inProject(withPassword(password), async ({ run }) => {
+    const { code, history, junit } = await run();
+    const folder = dirname(history);
+    const files = readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isFile());
+    const texts = [junit, ...files.map(({ name }) => readFileSync(join(folder, name), 'utf8'))];
+    expect([code, texts.filter((text) => text.includes(password))]).toEqual([1, []]);
+    expect(readFileSync(history, 'utf8')).toContain('app/<masked DB_PASSWORD>');
+  }),
+);
+
+test.each([
+  ['abc', 'it is too short'],
+  ['123456', 'it is a number'],
+  ['greet', 'it also occurs'],
+  ['deliver', 'it also occurs'],
+])('the password %s is refused', async (password, why) => {
+  await expect(runProject(withPassword(password))).rejects.toThrow(
+    new RegExp(`exited with 2: .*the secret in DB_PASSWORD cannot be masked .* because ${why}`),
+  );
+});

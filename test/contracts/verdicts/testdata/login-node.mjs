@@ -1,0 +1,11 @@
+// Answers every request, and reports its login in an event and in its log.
+import { createInterface } from 'node:readline';
+
+const login = `app/${process.env.DB_PASSWORD}`;
+for await (const line of createInterface({ input: process.stdin })) {
+  const { src, dest, body } = JSON.parse(line);
+  console.error(`connected as ${login}`);
+  console.log(JSON.stringify({ kind: 'connected', login }));
+  const reply = { type: `${body.type}_ok`, in_reply_to: body.msg_id, login };
+  console.log(JSON.stringify({ src: dest, dest: src, body: reply }));
+}
