@@ -1,5 +1,6 @@
 const TEXT = { type: 'string' };
 const INTEGER = { type: 'integer' };
+const NUMBER = { type: 'number' };
 const fields = (required: string[], properties: object) => ({ type: 'object', required, properties });
 const CHANGE = { tx: TEXT, account: TEXT, change: INTEGER, version: INTEGER, balance: INTEGER };
 
@@ -8,9 +9,9 @@ const CHANGE = { tx: TEXT, account: TEXT, change: INTEGER, version: INTEGER, bal
  * `snapshots` also apply to a user's nodes. Neither was written for Touchstone, so a field is required only if no rule works without it.
  */
 export const MEMBER_FIELDS = {
-  'transit.message': fields(['amount'], { amount: INTEGER }),
+  'transit.message': fields(['amount'], { amount: NUMBER }),
   'snapshots.marker': fields([], { snapshot: {} }),
-  'snapshots.record': fields(['balance'], { snapshot: {}, account: {}, balance: INTEGER }),
+  'snapshots.record': fields(['balance'], { snapshot: {}, account: {}, balance: NUMBER }),
   'snapshots.channel': fields(['amount'], { snapshot: {}, from: {}, to: {}, amount: {} }),
   'postings.post': fields(['change'], CHANGE),
   'postings.hold': fields([], CHANGE),

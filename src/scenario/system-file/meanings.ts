@@ -5,6 +5,7 @@ import type { SystemSpec } from '../../history/header.js';
 import { isMoneyOperation, SESSION_CHECKS, vocabularyEntryOf } from '../../history/meaning.js';
 import type { Meanings, OperationMeaning, Rename } from '../../history/meaning-spec.js';
 import { renameSchemaFields } from '../../history/rename.js';
+import { isJsonContainer } from '../../support/exact-numbers.js';
 import type { MessageDefinition, OperationDefinition, SystemDocument } from './definition.js';
 import { mergeFieldSchemas } from './field-schemas.js';
 import { hasMoneyChecks } from './ledger.js';
@@ -31,13 +32,21 @@ const GENERATORS: Readonly<Fields> = {
   snapshot: { text: ['s', 'unique'] },
 };
 
-const INTEGER = { type: 'integer' };
-
 /** The fields without which a reply is useless, in the checks' names. */
-const REPLIES: Readonly<Record<string, object>> = {
-  balance: { required: ['balance'], properties: { balance: INTEGER } },
-  balances: { required: ['balances'], properties: { balances: { type: ['object', 'array'] } } },
-};
+function replySchemaOf(means: string, { written }: MeaningScope): object | undefined {
+  if (means === 'balances') return { required: ['balances'], properties: { balances: { type: ['object', 'array'] } } };
+  if (means !== 'balance') return undefined;
+  // The types of a starter follow this schema, so a ledger of integers says so.
+  const type = Object.values(written).some(({ args }) => mayGiveFraction(args)) ? 'number' : 'integer';
+  return { required: ['balance'], properties: { balance: { type } } };
+}
+
+function mayGiveFraction(generator: unknown): boolean {
+  if (typeof generator === 'number') return !Number.isInteger(generator);
+  return (
+    typeof generator === 'function' || (isJsonContainer(generator) && Object.values(generator).some(mayGiveFraction))
+  );
+}
 
 /** A forum may have a `post` too, and a chat a `send`. Without this argument, such an operation moves no money. */
 const DEFINING_ARGUMENTS: Readonly<Record<string, string>> = {
@@ -144,8 +153,9 @@ function completeDefinition(
   // `isUpdate` recognizes the other reads by their names.
   const statesReadOnly = readOnly !== undefined && (isDeclared || means === 'balances');
   const completed = { ...definition, ...(statesReadOnly && { readOnly }) };
-  if (isDeclared && Object.hasOwn(REPLIES, means) && !definition.template && !result && !program)
-    completed.reply = mergeFieldSchemas(renameSchemaFields(REPLIES[means]!, rename, 'own'), reply);
+  const replySchema = replySchemaOf(means, scope);
+  if (isDeclared && replySchema && !definition.template && !result && !program)
+    completed.reply = mergeFieldSchemas(renameSchemaFields(replySchema, rename, 'own'), reply);
   if (typeof args === 'function') return completed;
   const isInherited = Object.hasOwn(scope.base?.operations ?? {}, name);
   if (isInherited && keepsExchange(definition, scope.base!.operations[name]!)) return definition;

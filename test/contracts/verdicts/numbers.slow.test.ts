@@ -16,7 +16,11 @@ function createLedger(balance: number, amounts: number[]): Project {
     config: { position: false },
     accounts: { a1: balance, a2: balance, a3: balance, a4: balance },
     session: 'token',
-    operations: { pay: { means: 'transfer', args: { amount: { oneOf: amounts } } }, sheet: { means: 'balances' } },
+    operations: {
+      pay: { means: 'transfer', args: { amount: { oneOf: amounts } } },
+      sheet: { means: 'balances' },
+      peek: { means: 'balance' },
+    },
     finalRead: 'sheet',
     checks: ['snapshot-consistency', 'serializability', 'money-conservation'],
   };
