@@ -25,6 +25,11 @@ const INVISIBLE_HTML = /^<(!--|\/?(a|abbr|b|code|del|em|i|ins|kbd|mark|s|small|s
 const SEPARATING_HTML = /^<\/?(br|li|ol|p|ul)[\s/>]/i;
 const VERBATIM_BLOCK = /^\s*<(pre|script|style|textarea)[\s>]/i;
 
+/** Text goes only to this many of the spans around it. Otherwise thousands of unclosed ones would take quadratic space. */
+const MAX_NESTING = 32;
+
+const collapseSpaces = (text: string) => text.replace(/\s+/g, ' ').trim();
+
 let parser: ReturnType<typeof createParser> | undefined;
 
 function createParser() {
@@ -38,6 +43,7 @@ export function listMarkdownSpans(markdown: string): MarkdownSpan[] {
   const lineOffsets = [0, ...Array.from(markdown.matchAll(/\n/g), ({ index }) => index + 1)];
   const spans: MarkdownSpan[] = [];
   const open: MarkdownSpan[] = [];
+  const innermost = () => open.slice(-MAX_NESTING);
   let cursor = 0;
 
   /** The parser knows the lines of blocks only, so a position within one is found by its text. */
@@ -67,7 +73,7 @@ export function listMarkdownSpans(markdown: string): MarkdownSpan[] {
     if (type === 'html_inline' && CLOSING_TAG.test(content))
       return void Object.assign(open.pop() ?? {}, { state: 'closed' });
     if (type === 'text') for (const [tag] of content.matchAll(/<span\s[^>]*>?/gi)) addSpan(tag, 'malformed');
-    for (const span of open) span.text += toPlainText(token);
+    for (const span of innermost()) span.text += toPlainText(token);
   }
 
   const blocks: Token[] = [];
@@ -77,16 +83,16 @@ export function listMarkdownSpans(markdown: string): MarkdownSpan[] {
     if (block.map !== null) cursor = Math.max(cursor, lineOffsets[block.map[0]]);
     if (open.length === 0 && !/<span/i.test(block.content)) continue;
     const tokens = listInlineTokens(block, env);
-    const continued = [...open];
+    const continued = innermost();
     const count = spans.length;
     for (const token of tokens) readInline(token);
     const visible = tokens.filter(({ type, content }) => type !== 'html_inline' || !/^<\/?span[\s/>]/i.test(content));
-    const paragraph = visible.map(toPlainText).join('');
-    for (const span of [...continued, ...spans.slice(count)]) span.paragraph += `${paragraph} `;
-    for (const span of open) span.text += ' ';
+    const paragraph = collapseSpaces(visible.map(toPlainText).join(''));
+    for (const span of [...continued, ...spans.slice(count)])
+      span.paragraph += span.paragraph && paragraph ? ` ${paragraph}` : paragraph;
+    for (const span of innermost()) span.text += ' ';
   }
-  for (const span of spans)
-    for (const field of ['text', 'paragraph'] as const) span[field] = span[field].replace(/\s+/g, ' ').trim();
+  for (const span of spans) span.text = collapseSpaces(span.text);
   return spans;
 }
 

@@ -115,9 +115,12 @@ function checkExtent({ state, text, parent }: MarkdownSpan, report: Reporter): v
   if (state === 'open') report({ message: 'this mark is never closed', expected: '</span> after its sentence' });
   else if (text === '') report({ message: 'this mark has no sentence', expected: 'text before its </span>' });
   // A mark that is never closed contains all later ones, and has an error of its own.
-  for (let outer = parent; outer !== undefined; outer = outer.parent)
-    if (outer.state === 'closed' && isMeantAsMark(outer))
-      report({ message: 'this mark is inside another one', expected: 'each sentence in a mark of its own' });
+  for (let outer = parent; outer?.state === 'closed'; outer = outer.parent)
+    if (isMeantAsMark(outer))
+      return void report({
+        message: 'this mark is inside another one',
+        expected: 'each sentence in a mark of its own',
+      });
 }
 
 function checkAttributeNames(attributes: MarkdownSpan['attributes'], report: Reporter): void {

@@ -6,6 +6,7 @@ import { executeRuns, type FinishedRun } from '../../app/run/execute-runs.js';
 import { ensureSingleExternalRun } from '../../app/run/external-choice.js';
 import { planRerun } from '../../app/run/last-failed-runs.js';
 import { openScenarios, type PlannedRun, planRuns } from '../../app/run/plan-runs.js';
+import { rerunFilesArguments } from '../../app/run/run-one.js';
 import { resolveScenarioFiles } from '../../app/scenario-files.js';
 import { resolveSystemFlag } from '../../app/system-argument.js';
 import { UsageError } from '../../app/usage-error.js';
@@ -105,7 +106,8 @@ export async function runScenarioFiles(
       onSkipped,
     });
   } catch (error) {
-    if (error instanceof ScenarioError) reportInvalidScenarios(error, flags, console);
+    if (error instanceof ScenarioError)
+      reportInvalidScenarios(error, rerunFilesArguments(files, request), flags, console);
     throw error;
   }
   const order = flags.lastFailed ? 'only' : flags.watchRound ? 'first' : 'as planned';
@@ -122,7 +124,12 @@ export async function runScenarioFiles(
 }
 
 /** Lists each scenario file that has errors in the requested tables. There is no history for an HTML report to show. */
-function reportInvalidScenarios({ problems }: ScenarioError, flags: ReportFlags, console: CliConsole): void {
+function reportInvalidScenarios(
+  { problems }: ScenarioError,
+  again: string[],
+  flags: ReportFlags,
+  console: CliConsole,
+): void {
   const reports = openReports({ ...flags, html: undefined }, console);
   for (const file of new Set(problems.map(({ file }) => file))) {
     const fileProblems = problems.filter((problem) => problem.file === file);
@@ -133,7 +140,7 @@ function reportInvalidScenarios({ problems }: ScenarioError, flags: ReportFlags,
       because: formatScenarioProblems(fileProblems),
       ...(line > 0 && { line }),
       program: console.program,
-      again: ['run', file],
+      again,
     });
     reports.add(report, undefined);
   }

@@ -58,7 +58,9 @@ export function compileOperations(
     const report = (message: string, expected: string) =>
       source.report({ path: ['operations', name], key: true, message, expected });
     if (reserved !== undefined) report(`Touchstone itself uses the message type "${reserved}"`, 'another name');
-    if (!/^[A-Za-z][\w-]*$/.test(name) || name in Object.prototype)
+    if (name in Object.prototype)
+      report(`the name "${name}" is reserved`, 'another name; "request" can be any message type');
+    else if (!/^[A-Za-z][\w-]*$/.test(name))
       report(
         'this is not a valid name for an operation',
         'letters, digits, "_" and "-"; "request" can be any message type',

@@ -64,7 +64,8 @@ const fieldPath = (description: string): GrammarSchema => ({
   title: 'field',
   description,
   type: 'string',
-  pattern: '^[^.]+(\\.[^.]+)*$',
+  // A message has at most 64 levels, of which its envelope takes one.
+  pattern: '^[^.]+(\\.[^.]+){0,62}$',
   examples: ['cents', 'money.cents'],
 });
 const renameSchema = (fields: string): GrammarSchema =>

@@ -222,3 +222,15 @@ describe('mutants', () => {
     expect(Object.keys(load(undefined, `${yaml}node: {command: [mine]}`).mutants)).toEqual([]);
   });
 });
+
+test('thousands of unclosed marks get their error', () => {
+  const problems = problemsOf(() => load('<span id="a" class="must">x '.repeat(9000)));
+  expect(problems[0]).toBe('SPEC.md:1 this mark is never closed');
+});
+
+test('a path under rename cannot have more levels than a message', () => {
+  const open = (levels: number) =>
+    load(undefined, STORE.replace('{args: {}}', `{means: read, rename: {key: ${Array(levels).fill('a').join('.')}}}`));
+  open(63);
+  expect(problemsOf(() => open(20_000))).toEqual([expect.stringContaining('is not a valid field')]);
+});
