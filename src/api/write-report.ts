@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { extname } from 'node:path';
 import { readNodeLogs, readTraffic } from '../app/reports/node-logs.js';
-import { ensureOutputFile } from '../app/reports/output-kinds.js';
+import { ensureOutputFile, writeMarkdownFile } from '../app/reports/output-kinds.js';
 import { writeOutputFile } from '../app/reports/output-paths.js';
 import { UsageError } from '../app/usage-error.js';
 import { renderJunit } from '../report/ci/junit.js';
@@ -58,6 +58,7 @@ export function writeReport(result: Result, file: string): void {
         `writeReport expects a file name that ends in ${Object.keys(KIND_BY_EXTENSION).join(', ')}, but got ${describeArgument(file)}.`,
       );
     ensureOutputFile('writeReport', file, kind);
-    writeOutputFile('writeReport', file, RENDERERS[kind](report, result));
+    const write = kind === 'markdown' ? writeMarkdownFile : writeOutputFile;
+    write('writeReport', file, RENDERERS[kind](report, result));
   });
 }

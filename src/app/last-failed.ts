@@ -3,8 +3,9 @@
  * A record only selects among the scenarios that the command line names, so it can never supply a file or a command to run.
  */
 
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { replaceFile } from '../support/replace-file.js';
 import { findCacheRoot, ignoreErrors, locateCacheFolder, pruneCache } from '../support/user-cache.js';
 
 export interface LastFailure {
@@ -50,9 +51,6 @@ function isFailure(entry: unknown): entry is LastFailure {
 
 function store(file: string, failures: readonly LastFailure[]): void {
   if (failures.length === 0) return rmSync(file, { force: true });
-  // No reader may see a part of the file.
-  const partial = `${file}.${process.pid}`;
-  writeFileSync(partial, JSON.stringify(failures));
-  renameSync(partial, file);
+  replaceFile(file, JSON.stringify(failures));
   pruneCache(dirname(file), KIND, MAX_RECORDS);
 }

@@ -9,8 +9,8 @@ import type { NodeOutput } from '../hosts/sim/simulator.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { ScenarioError } from '../scenario/scenario-error.js';
 import { isAutomaticSimulator } from '../scenario/simulator-choice.js';
-import { withErrorPath } from '../support/error-path.js';
 import { maskSecrets } from '../support/redact.js';
+import { replaceFile } from '../support/replace-file.js';
 import { slugify } from '../support/slug.js';
 import { checkRun } from './check-run.js';
 import { createScenarioDriver } from './drivers/scenario-driver.js';
@@ -56,7 +56,7 @@ export async function runScenario(
   const evidence = testbed.openEvidence(scenario, options, recorded === undefined ? options.host.kind : 'recorded');
   let hasPassed = false;
   try {
-    if (recorded !== undefined) withErrorPath(path, () => writeFileSync(path, recorded.history));
+    if (recorded !== undefined) replaceFile(path, recorded.history);
     const place = { run, folder, afterVerdict: (cleanup: RunCleanup) => cleanups.push(cleanup) };
     const outcome =
       recorded?.outcome ??
@@ -120,7 +120,7 @@ function runInRealTime(
 export function writeUncheckedRun({ scenario, recorded }: InterruptedRun, out: string): string {
   const folder = createRunFolder(out, scenario, `seed-${scenario.seed}`);
   const path = join(folder, HISTORY_FILE);
-  withErrorPath(path, () => writeFileSync(path, recorded.history));
+  replaceFile(path, recorded.history);
   writeNodeOutput(folder, recorded.outcome.output, testbedOf(scenario));
   return folder;
 }

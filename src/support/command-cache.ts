@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
-import { existsSync, linkSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { guardFolder, removeGuardedFolder } from './process-groups.js';
+import { replaceFile } from './replace-file.js';
 
 /**
  * Files that the processes of one command share, such as the results of `install`. They end with the command, because the user
@@ -78,14 +79,10 @@ export function openCacheEntry(...key: unknown[]): CacheEntry {
     read: () => attempt(() => readFileSync(path)),
     write(contents) {
       if (existsSync(path)) return false;
-      // No reader may see a part of the file.
-      const partial = `${path}.${process.pid}`;
       const isCreated = attempt(() => {
-        writeFileSync(partial, contents);
-        linkSync(partial, path);
+        replaceFile(path, contents, { isNew: true });
         return true;
       });
-      rmSync(partial, { force: true });
       return isCreated ?? false;
     },
     remove: () => rmSync(path, { force: true }),

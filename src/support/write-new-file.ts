@@ -1,6 +1,6 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { withErrorPath } from './error-path.js';
+import { replaceFile } from './replace-file.js';
 
 /**
  * Writes `text` to `<folder>/<stem><extension>`, and returns the path. An equal file is reused. A different one stays, because
@@ -10,7 +10,7 @@ export function writeNewFile(folder: string, stem: string, extension: string, te
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   for (let attempt = 1; ; attempt++) {
     const path = join(folder, `${stem}${attempt === 1 ? '' : `-${attempt}`}${extension}`);
-    if (!existsSync(path)) withErrorPath(path, () => writeFileSync(path, text, { flag: 'wx' }));
+    if (!existsSync(path)) replaceFile(path, text, { isNew: true });
     if (readFileSync(path, 'utf8') === text) return path;
   }
 }

@@ -17,9 +17,10 @@ import type { Report } from '../../report/report.js';
 import type { RequirementResult } from '../../report/requirements.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { pluralize } from '../../support/pluralize.js';
+import { isStream } from '../../support/replace-file.js';
 import { readFailedRequirements } from './failed-requirements.js';
 import { readNodeLogs, readTraffic } from './node-logs.js';
-import { isStream, writeOutputFile } from './output-paths.js';
+import { writeOutputFile } from './output-paths.js';
 import { openPageFolder } from './page-folder.js';
 
 /** The bundled browser script of the timeline. */

@@ -1,15 +1,6 @@
-import {
-  accessSync,
-  closeSync,
-  constants,
-  openSync,
-  realpathSync,
-  rmdirSync,
-  statSync,
-  unlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { accessSync, closeSync, constants, openSync, realpathSync, rmdirSync, statSync, unlinkSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { replaceFile } from '../../support/replace-file.js';
 import { UsageError } from '../usage-error.js';
 import { describeWriteFailure } from '../write-errors.js';
 import { makeDirectories } from './make-directories.js';
@@ -57,16 +48,10 @@ export function ensureFileWritable(flag: string, file: string | undefined): void
 /** Writes the file given with `flag`. Throws UsageError. */
 export function writeOutputFile(flag: string, file: string, text: string): void {
   try {
-    // Standard output may be redirected to a log, which must not be truncated.
-    writeFileSync(file, text, { flag: isStream(file) ? 'a' : 'w' });
+    replaceFile(file, text);
   } catch (error) {
     throw unwritableFileError(flag, file, error);
   }
-}
-
-/** Whether a path is a pipe or a device. /dev/stdout counts even if it is redirected to a regular file. */
-export function isStream(file: string): boolean {
-  return /^\/(dev\/(std|fd\/)|proc\/)/.test(file) || statSync(file, { throwIfNoEntry: false })?.isFile() === false;
 }
 
 function unwritableFileError(flag: string, file: string, error: unknown): UsageError {

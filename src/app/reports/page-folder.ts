@@ -1,6 +1,7 @@
-import { lstatSync, readdirSync, rmdirSync, unlinkSync, writeFileSync } from 'node:fs';
+import { lstatSync, readdirSync, rmdirSync, unlinkSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { linkToOverview, rowIdOfPage } from '../../report/html/overview-page.js';
+import { replaceFile } from '../../support/replace-file.js';
 import { describeWriteFailure } from '../write-errors.js';
 import { makeDirectories } from './make-directories.js';
 import { readFileHead } from './output-kinds.js';
@@ -53,7 +54,7 @@ export function openPageFolder(overviewFile: string): PageFolder {
       const name = nextFreeName();
       const text =
         MARKER + linkToOverview(page, `../${encodeURIComponent(basename(overviewFile))}#${rowIdOfPage(name)}`);
-      writeFileSync(join(folder, name), text, { flag: 'wx' });
+      replaceFile(join(folder, name), text, { isNew: true });
       return `${encodeURIComponent(basename(folder))}/${name}`;
     } catch (error) {
       problem ??= `Pages could not be written to ${folder}: ${describeWriteFailure(error)}.`;

@@ -7,6 +7,7 @@ import { PLAIN_LAYOUT } from '../../report/terminal/layout.js';
 import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import { exitCodeOf } from '../exit-code.js';
 import { createHtmlWriter, type HtmlWriteOptions } from './html-file.js';
+import { writeMarkdownFile } from './output-kinds.js';
 import { writeOutputFile } from './output-paths.js';
 
 /** The paths of the requested report files. */
@@ -79,7 +80,7 @@ export function createReportCollector(files: ReportFiles, isVerbose?: boolean): 
           ),
         );
       if (files.csv !== undefined) writeOutputFile('--csv', files.csv, renderCsv(all, unselected));
-      if (files.markdown !== undefined) writeOutputFile('--markdown', files.markdown, toMarkdown(extras));
+      if (files.markdown !== undefined) writeMarkdownFile('--markdown', files.markdown, toMarkdown(extras));
       htmlWriter.write({ ...extras.html, requirements: extras.requirements });
     },
   };

@@ -1,4 +1,3 @@
-import { writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
 import { HistoryError } from '../../history/io/errors.js';
@@ -16,8 +15,8 @@ import { authorOf } from '../../run/scenario-author.js';
 import { hasUserPrograms } from '../../run/user-programs.js';
 import { isEdgeName } from '../../scenario/edges/derive-edges.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import { withErrorPath } from '../../support/error-path.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
+import { replaceFile } from '../../support/replace-file.js';
 import { publishWork } from '../../support/work-channel.js';
 import type { AppContext } from '../context.js';
 import { asPathArgument } from '../options/command-line.js';
@@ -115,7 +114,7 @@ export function reportRun(
   const report = hooks.amendReport?.(fullReport, result) ?? fullReport;
   if (result.history !== undefined) {
     const path = join(dirname(result.history), 'verdict.json');
-    withErrorPath(path, () => writeFileSync(path, `${stringifySafely(runToJson(report), 2)}\n`));
+    replaceFile(path, `${stringifySafely(runToJson(report), 2)}\n`);
   }
   return report;
 }
@@ -138,6 +137,12 @@ export function rerunArguments(
     ...formatOptions(request.flags),
     ...checkerFlags(namedCheckersOf(request)),
   ];
+}
+
+/** Returns the arguments that open these scenarios again, for an error that came before any run. */
+export function rerunFilesArguments(files: readonly string[], { flags }: RunRequest): string[] {
+  const selection = formatOptions(flags, ['system', 'config', 'mutant', 'sim', 'nats']);
+  return ['run', ...files.map(asPathArgument), ...selection, ...formatOptions(flags)];
 }
 
 /** An edge scenario goes by its name, because another checkout lacks its file. */

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { ensureDirectoryWritable } from '../../app/reports/output-paths.js';
 import { findSystemFileArgument } from '../../app/system-argument.js';
@@ -7,6 +7,7 @@ import { describeWriteFailure } from '../../app/write-errors.js';
 import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
 import { openSystemFile } from '../../run/open-system.js';
 import { findFolderContaining } from '../../support/package-root.js';
+import { replaceFile } from '../../support/replace-file.js';
 import type { AddCommand } from '../command.js';
 import { setExtensibleAction } from '../command-extension.js';
 import type { CliConsole } from '../console.js';
@@ -74,7 +75,7 @@ export function writeStarter(starter: Starter, folder: string, console: CliConso
 function writeStarterFile(path: string, text: string | Buffer): void {
   try {
     mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, text);
+    replaceFile(path, text);
   } catch (error) {
     throw new UsageError(`cannot write ${path}: ${describeWriteFailure(error)}. Choose another directory.`);
   }

@@ -1,4 +1,4 @@
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { isBlocking } from '../../../checkers/core/obligations/obligation.js';
@@ -26,6 +26,7 @@ import type { Report } from '../../report/report.js';
 import type { CheckOverrides } from '../../run/check-run.js';
 import { didYouMean } from '../../support/did-you-mean.js';
 import { pluralize } from '../../support/pluralize.js';
+import { replaceFile } from '../../support/replace-file.js';
 import { type MutantResult, rulesNeverViolated, runSystemMutants } from './run-mutants.js';
 import { type MutationReport, runHistoryMutations } from './run-mutations.js';
 import {
@@ -217,7 +218,7 @@ function saveSurvivors({ tried }: MutationReport, out: string): Map<string, stri
     if (detections.every(({ isFound }) => isFound)) continue;
     const path = join(out, `${mutation}-${row}.jsonl`);
     ensureOutputFile('--out', path, 'history');
-    writeFileSync(path, bytes());
+    replaceFile(path, bytes());
     savedHistories.set(`${mutation} ${row}`, path);
   }
   return savedHistories;

@@ -1,11 +1,10 @@
 import { createHash } from 'node:crypto';
-import { closeSync, openSync, readSync, renameSync, rmSync } from 'node:fs';
+import { closeSync, openSync, readSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
+import { openReplacement, type Replacement } from '../../support/replace-file.js';
 import type { Header } from '../header.js';
-import type { HistorySink } from '../recorder.js';
 import { formatCheckpointPrefix, formatCrcSuffix } from './checkpoint.js';
 import { findCheckpointBlock } from './parser/blocks.js';
-import { fileSink } from './recorder/sinks.js';
 
 const CHUNK_BYTES = 2 ** 20;
 
@@ -14,21 +13,16 @@ const CHUNK_BYTES = 2 ** 20;
  * checkpoints. The file is replaced atomically, so it stays intact if this fails.
  */
 export function replaceHistoryHeader(path: string, header: Header): void {
-  const temporary = `${path}.new`;
+  const replacement = openReplacement(path);
   try {
-    const sink = fileSink(temporary);
-    try {
-      copyWithHeader(path, header, sink);
-    } finally {
-      sink.close();
-    }
-    renameSync(temporary, path);
+    copyWithHeader(path, header, replacement);
+    replacement.commit();
   } finally {
-    rmSync(temporary, { force: true });
+    replacement.discard();
   }
 }
 
-function copyWithHeader(path: string, header: Header, sink: HistorySink): void {
+function copyWithHeader(path: string, header: Header, sink: Replacement): void {
   const sha = createHash('sha256');
   let isFirst = true;
   for (const block of readBlocks(path)) {

@@ -1,4 +1,14 @@
-import { existsSync, linkSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  existsSync,
+  linkSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { check, writeReport } from '../../../src/api/exports.js';
@@ -99,11 +109,12 @@ test.each([
 ] as const)('%s replaces an empty file, and its own output with either line ending', async (flag, args) => {
   const file = save('');
   for (const ending of ['\n', '\r\n', '\n']) {
+    const old = statSync(file).ino;
     expect((await runCli([...args, flag, file])).code).not.toBe(EXIT.badInput);
     const written = readFileSync(file, 'utf8');
     expect(written).toMatch(/\S/);
-    expect(written).not.toContain('stale');
-    writeFileSync(file, `${written.replace(/\r?\n/g, ending)}stale`);
+    expect(statSync(file).ino).not.toBe(old);
+    writeFileSync(file, written.replace(/\r?\n/g, ending));
   }
 });
 
@@ -128,4 +139,26 @@ test.each(['.html', '.json', '.xml', '.csv', '.md'])('writeReport replaces only 
   writeReport(result, own);
   const other = save('{\n  "version": "1.0.0"\n}\n', extension);
   expect(() => writeReport(result, other)).toThrow(`writeReport would overwrite ${other}`);
+});
+
+test.each(['.html', '.xml', '.csv', '.md'])('a %s report to which notes were added is not replaced', (extension) => {
+  const file = newPath(extension);
+  writeReport(check(log), file);
+  appendFileSync(file, '## My notes\n');
+  expect(() => writeReport(check(log), file)).toThrow('as Touchstone wrote it');
+});
+
+test('a Markdown report is not replaced after an edit within it', () => {
+  const file = newPath('.md');
+  writeReport(check(log), file);
+  writeFileSync(file, readFileSync(file, 'utf8').replace('|  |', '| reviewed |'));
+  expect(() => writeReport(check(log), file)).toThrow('as Touchstone wrote it');
+});
+
+test('the annotation for a bad system file repeats the command that was given', async () => {
+  const system = save('name: notes\noperations: {constructor: {readOnly: true}}\n', '.yaml');
+  const scenario = save(`system: ${system}\nworkload: {operations: 10}\n`, '.yaml');
+  const { code, err } = await runCli(['run', scenario, '--sim'], { env: { GITHUB_ACTIONS: 'true' } });
+  expect([code, err]).toEqual([EXIT.badInput, expect.stringContaining('the name "constructor" is reserved')]);
+  expect(err).toContain(`Repeat it with: npx touchstone run ${scenario} --sim\n`);
 });

@@ -1,7 +1,6 @@
-import { closeSync, fchmodSync, fstatSync, openSync, writeFileSync } from 'node:fs';
-import { withErrorPath } from '../../../support/error-path.js';
 import { currentMasker } from '../../../support/redact.js';
 import { maskSecretBytes } from '../../../support/redact-bytes.js';
+import { openReplacement } from '../../../support/replace-file.js';
 import type { NetworkTap } from '../../simulators/network/tap.js';
 import { createPacketCapture } from './packet-capture.js';
 
@@ -16,9 +15,7 @@ const BUFFER_BYTES = 2 ** 20;
 const OWNER_ONLY = 0o600;
 
 export function openPcapFile(path: string): PcapFile {
-  const fd = openSync(path, 'w', OWNER_ONLY);
-  // A file that existed keeps its mode. A pipe or a device is not ours to change.
-  if (fstatSync(fd).isFile()) withErrorPath(path, () => fchmodSync(fd, OWNER_ONLY));
+  const file = openReplacement(path, { mode: OWNER_ONLY });
   const blocks: Buffer[] = [];
   let size = 0;
   let failure: unknown;
@@ -27,7 +24,7 @@ export function openPcapFile(path: string): PcapFile {
     const bytes = maskSecretBytes(Buffer.concat(blocks.splice(0)), currentMasker().distinctive);
     size = 0;
     try {
-      if (failure === undefined) withErrorPath(path, () => writeFileSync(fd, bytes));
+      if (failure === undefined) file.write(bytes);
     } catch (error) {
       failure = error;
     }
@@ -43,8 +40,12 @@ export function openPcapFile(path: string): PcapFile {
     close() {
       capture.finish();
       flush();
-      closeSync(fd);
-      if (failure !== undefined) throw failure;
+      try {
+        if (failure !== undefined) throw failure;
+        file.commit();
+      } finally {
+        file.discard();
+      }
     },
   };
 }

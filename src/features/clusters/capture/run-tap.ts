@@ -1,4 +1,3 @@
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { CapturedTraffic } from '../../../history/exchange.js';
@@ -7,7 +6,7 @@ import { maskDocument, rememberHistorySecrets } from '../../../history/output-ma
 import { isWirePattern, listFaultPatterns, type MessagePattern } from '../../../run/faults/fault.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { isDrivenBySection } from '../../../scenario/section.js';
-import { withErrorPath } from '../../../support/error-path.js';
+import { replaceFile } from '../../../support/replace-file.js';
 import { membersOf } from '../members/section.js';
 import { serializeTraffic, TRAFFIC_FILE } from '../traffic/traffic-file.js';
 
@@ -44,7 +43,7 @@ export function writeTraffic(folder: string, traffic: CapturedTraffic, history: 
   const path = join(folder, TRAFFIC_FILE);
   // A weak password may equal the name of a member.
   const exchanges = traffic.exchanges.map((one) => ({ ...maskDocument(one), from: one.from, to: one.to }));
-  withErrorPath(path, () => writeFileSync(path, serializeTraffic({ ...traffic, exchanges })));
+  replaceFile(path, serializeTraffic({ ...traffic, exchanges }));
 }
 
 /** Between the requests of trials, the adapter dumps and restores the stores. That traffic has whole rows, and explains nothing. */

@@ -1,7 +1,7 @@
-import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { inheritForNode } from '../../../support/inherited-variables.js';
 import { isGroupAlive, signalGroup } from '../../../support/process-groups.js';
+import { replaceFile } from '../../../support/replace-file.js';
 import type { OutsideCommand, OutsidePlan } from '../faults/outside-plan.js';
 import { formatCleanupScript } from './cleanup-script.js';
 import { type FinishedCommand, runOutsideCommand } from './run-command.js';
@@ -57,8 +57,7 @@ export function createCommandQueue(options: CommandQueueOptions): CommandQueue {
       timeoutMs,
       groups: lingering.map(({ group }) => group!),
     });
-    writeFileSync(`${cleanupScript}.new`, script, { mode: 0o600 });
-    renameSync(`${cleanupScript}.new`, cleanupScript);
+    replaceFile(cleanupScript, script, { mode: 0o600 });
   }
 
   /** `label` is the command's key path in the scenario. */

@@ -1,6 +1,7 @@
 import { EXIT, outcomeOfExitCode } from '../../../app/exit-code.js';
 import { asPathArgument } from '../../../app/options/command-line.js';
 import { formatOptions, parseRunRequest } from '../../../app/options/run-request.js';
+import { writeMarkdownFile } from '../../../app/reports/output-kinds.js';
 import { writeOutputFile } from '../../../app/reports/output-paths.js';
 import { createReportCollector } from '../../../app/reports/report-collector.js';
 import { UsageError } from '../../../app/usage-error.js';
@@ -85,7 +86,7 @@ function writeReportFiles(
   text += formatEnding(outcome, PLAIN_LAYOUT);
   const title = `A dry run of ${outcome.system}`;
   if (markdown !== undefined)
-    writeOutputFile('--markdown', markdown, `${MARKDOWN_START}\n\n${text.replace(/^(?=.)/gm, '    ')}`);
+    writeMarkdownFile('--markdown', markdown, `${MARKDOWN_START}\n\n${text.replace(/^(?=.)/gm, '    ')}`);
   if (html !== undefined) writeOutputFile('--html', html, renderHtmlDocument(title, [`<pre>${escapeXml(text)}</pre>`]));
   const why = outcome.stopped ?? summarize(outcome);
   createReportCollector({ junit, csv }).write({

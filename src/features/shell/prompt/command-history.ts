@@ -1,8 +1,9 @@
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { makeDirectories } from '../../../app/reports/make-directories.js';
 import type { CliConsole } from '../../../cli/console.js';
 import { escapeTerminalData } from '../../../report/escape.js';
+import { replaceFile } from '../../../support/replace-file.js';
 
 export const MAX_HISTORY_LINES = 1000;
 
@@ -25,7 +26,7 @@ export function openCommandHistory(system: string, env: CliConsole['env']): Comm
   ignoreErrors(() => {
     makeDirectories(dirname(file));
     stored = readFileSync(file, 'utf8').split('\n').filter(Boolean);
-    if (stored.length > 2 * MAX_HISTORY_LINES) writeFileSync(file, `${stored.slice(-MAX_HISTORY_LINES).join('\n')}\n`);
+    if (stored.length > 2 * MAX_HISTORY_LINES) replaceFile(file, `${stored.slice(-MAX_HISTORY_LINES).join('\n')}\n`);
   });
   let last = stored.at(-1);
   return {

@@ -1,12 +1,13 @@
-import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
+import { replaceFile } from '../../../support/replace-file.js';
 import { shortenCause, type UnrepeatedFailure } from '../seeds/confirm-failures.js';
 
 /** Saves a worker's history in a new folder, so that no file of a local run lies beside it. Returns its path. */
 export function saveWorkerHistory(out: string, seed: number, history: Uint8Array): string {
   mkdirSync(out, { recursive: true, mode: 0o700 });
   const path = join(mkdtempSync(join(out, `worker-seed-${seed}-`)), 'worker-history.jsonl');
-  writeFileSync(path, history);
+  replaceFile(path, history);
   return path;
 }
 

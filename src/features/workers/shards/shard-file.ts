@@ -1,4 +1,4 @@
-import { closeSync, openSync, writeFileSync } from 'node:fs';
+import { closeSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureOutputFile } from '../../../app/reports/output-kinds.js';
 import type { HostChoice } from '../../../app/run/host-choice.js';
@@ -7,9 +7,9 @@ import { describeSchemaError } from '../../../history/io/schema-error.js';
 import { parseExactJson } from '../../../history/json/exact-json.js';
 import { maskDocument } from '../../../history/output-masking.js';
 import { closedRecord } from '../../../support/closed-record.js';
-import { withErrorPath } from '../../../support/error-path.js';
 import { VERSION } from '../../../support/package-root.js';
 import { formatByteLimit, readBounded } from '../../../support/read-bounded.js';
+import { replaceFile } from '../../../support/replace-file.js';
 import { createAjv } from '../../../support/schema-fast-path.js';
 import { type Exploration, toSeedBatch } from '../../search/explore/exploration.js';
 import {
@@ -53,7 +53,7 @@ export function prepareShardFile(
     const { durationMs, seconds, interrupted } = exploration;
     const results = { durationMs, seconds, interrupted, result: maskDocument(toSeedBatch(exploration)) };
     const content: ShardFile = { touchstone: 'shard', version: VERSION, ...header, ...results };
-    withErrorPath(file, () => writeFileSync(file, `${JSON.stringify(content)}\n`));
+    replaceFile(file, `${JSON.stringify(content)}\n`);
   }
   return { file, write };
 }
