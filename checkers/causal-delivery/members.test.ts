@@ -166,9 +166,9 @@ testMemberCases(causalDelivery, 'members', [
   ],
   ['a later fault does not', skippingOnSubject(RECEIPT, faultAt(40)), /^fail causal$/, CAPTURED, SIMULATED],
   [
-    'a subscriber that reports no delivery gets a note',
+    'a subscriber that reports no delivery is undecided',
     skippingOnSubject(captured(25, 'n1', 'recv', 'm2')),
-    /^pass n1 received messages, but never reported "deliver"$/,
+    /^unknown n1 received messages, but never reported "deliver"$/,
     CAPTURED,
     SIMULATED,
   ],

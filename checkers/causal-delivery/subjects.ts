@@ -59,13 +59,18 @@ export function whySubjectsAreUnread(
   return undefined;
 }
 
-/** Such a member may subscribe for another purpose, so this is only a note. */
+/** A server that delivers nothing may have dropped everything. Any other member may subscribe for a purpose of its own. */
 export function noteSilentSubscribers(
-  { history, qualify }: FindingsBuilder,
-  { subjects, deliver }: DeliverySpec,
+  { history, qualify, lacksEvent }: FindingsBuilder,
+  { subjects, deliver, order }: DeliverySpec,
 ): void {
   if (subjects === undefined || deliver === undefined) return;
   const reporting = new Set(Array.from(rowsOfKind(history, 'node', deliver), (row) => nodeAt(history, row)));
-  for (const { member } of listCaptured(history, 'recv'))
-    if (!reporting.has(member)) qualify(`${member} received messages, but never reported "${deliver}"`);
+  const { others = [] } = history.header.spec.members ?? {};
+  for (const { member } of listCaptured(history, 'recv')) {
+    if (reporting.has(member)) continue;
+    const why = `${member} received messages, but never reported "${deliver}"`;
+    if (others.includes(member)) qualify(why);
+    else lacksEvent(order, deliver, why);
+  }
 }

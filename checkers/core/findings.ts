@@ -177,9 +177,9 @@ export function createFindings(history: History, orderRules: readonly string[] =
       Object.assign(facts, stated);
       if (!warnings.includes(warning)) warnings.push(warning);
     },
-    /** Records that the run could not have broken the property. Undefined means that it could. */
+    /** Records that the run could not have broken the property. The first reason is kept, and undefined is none. */
     miss(hazard: MissedHazard | undefined): void {
-      missedHazard = hazard;
+      missedHazard ??= hazard;
     },
     /** Adds a warning that qualifies a pass, so that every report shows it as a note. */
     qualify(warning: string): void {

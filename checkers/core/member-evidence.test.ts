@@ -186,7 +186,7 @@ test.each<[string, Report[], RegExp]>([
 });
 
 test.each([
-  ['to it', { to: 'n3' }, /^unknown n3 delivered write b from n2 .*, but never write a from n1/],
+  ['to it', { to: 'n3' }, /^fail causal$/],
   ['to another member', { to: 'n2' }, /^pass/],
 ])('causal order: a member that skips a message %s', (_, address, expected) => {
   const reports: Report[] = [
@@ -258,7 +258,11 @@ test.each<[string, Report[], RegExp]>([
     /^unknown a "send" was printed after a delay/,
   ],
   ['names that no member has', vectors({ A: 1 }, { A: 1, B: 2 }), /^unknown the "vclock" of event/],
-  ['a message whose clock is not reported', vectors(undefined, [1, 2, 0]), /^unknown nothing to check/],
+  [
+    'a message whose clock is not reported',
+    vectors(undefined, [1, 2, 0]),
+    /^unknown n1 sent messages, but reported no vector clocks/,
+  ],
 ])('vector clocks: %s', (_, reports, expected) => {
   expect(check('vector-clock', reports)).toMatch(expected);
 });

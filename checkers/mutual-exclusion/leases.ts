@@ -173,7 +173,7 @@ function checkGuardedWork(state: State, row: number): void {
   if (!(isAnswer || messages.includes(type) || (v === 'node' && events.includes(k))) || isFencedEvent(history, row))
     return;
   const node = actorAt(history, row);
-  if (node === UNKNOWN_MEMBER) return state.qualify(UNKNOWN_SERVER);
+  if (node === UNKNOWN_MEMBER) return state.unjudged('outside', 'ambiguous', UNKNOWN_SERVER, 'unstated-assumption');
   if (state.silent.has(node))
     return state.lacksEvent('outside', spec.enter, `${node} used the critical section but did not report entering it`);
   const named =

@@ -94,12 +94,13 @@ export function isPrintedHandover(history: History, { first, second }: SectionOv
   return leave.notBefore - time[first.entered!] > MIN_WORK && leave.notBefore <= time[second.entered!];
 }
 
-export function noteInstantSections({ history, qualify }: FindingsBuilder, sections: readonly CriticalSection[]): void {
+export function noteInstantSections({ history, miss, warn }: FindingsBuilder, sections: readonly CriticalSection[]): void {
   const closed = sections.filter(({ left }) => isPrintedEvent(history, left!));
-  if (closed.length > 0 && closed.every(({ entered, left }) => history.time[left!] === history.time[entered!]))
-    qualify(
-      'each critical section was printed in one instant, so an overlap could hardly show. Match lines that enclose its work',
-    );
+  if (closed.length === 0 || closed.some(({ entered, left }) => history.time[left!] !== history.time[entered!])) return;
+  const why =
+    'each critical section was printed in one instant, so an overlap could hardly show. Match lines that enclose its work';
+  warn(why);
+  miss({ why, settings: { workload: {} } });
 }
 
 /** In ns. A shorter time may pass between any two statements. */

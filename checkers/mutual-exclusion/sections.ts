@@ -202,12 +202,14 @@ interface LockUser {
 
 /** A key that names the request instead of the lock leaves no sections to compare. */
 export function noteUnrepeatedLocks(
-  { history, qualify }: FindingsBuilder,
+  { history, miss, warn }: FindingsBuilder,
   { key }: MutualExclusionSpec,
   sections: readonly CriticalSection[],
 ): void {
   if (!traitsOf(history.header.spec).allowsUndeclaredNames) return;
   const locks = sections.map(({ lock }) => lock);
-  if (key !== undefined && locks.length > 1 && new Set(locks).size === locks.length)
-    qualify(`no lock was taken twice, so no critical sections were compared. The field "${key}" must name the lock`);
+  if (key === undefined || locks.length <= 1 || new Set(locks).size < locks.length) return;
+  const why = `no lock was taken twice, so no critical sections were compared. The field "${key}" must name the lock`;
+  warn(why);
+  miss({ why, settings: { workload: {} } });
 }

@@ -247,11 +247,9 @@ export interface RoleSpec {
 
 /** One message type of a protocol. */
 export interface MessageSpec {
-  /** A one-line description. */
   says: string;
-  /** Who may send the message. */
+  /** Who may send the message, and who may receive it. */
   from: 'node' | 'client' | 'any';
-  /** Who may receive the message. */
   to: 'node' | 'client' | 'any';
   /** For a reply, the type of the request that its `in_reply_to` must refer to. */
   answers?: string;

@@ -1,4 +1,3 @@
-import { STDIO_INIT_MSG_ID } from '../hosts/node-api/transport.js';
 import type { History } from './history.js';
 
 /**
@@ -20,8 +19,9 @@ export function findLateSeen(history: History): Uint8Array {
     if (request < 0) continue;
     if (kind[row] === deliver) latest[process[row]!] = row;
     else if (kind[row] !== send) continue;
+    // On NATS, `init` has the `msg_id` 0, and need not be counted.
     else if (type[request] === init)
-      isLate[process[row]!] = Number(msgId[request] === STDIO_INIT_MSG_ID && seen[row]! < 1);
+      isLate[process[row]!] = Number(msgId[request]! > 0 && seen[row]! < 1);
     else if (ref[latest[process[row]!]!] === request && seen[row] === seq[latest[process[row]!]!])
       isLate[process[row]!] = 0;
   }

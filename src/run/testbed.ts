@@ -7,6 +7,7 @@ import { traitsOf } from '../history/traits.js';
 import type { HostListener } from '../hosts/host.js';
 import type { ProcessHostOptions } from '../hosts/process/process-host.js';
 import { createSimulator, type NodeOutput, type Simulator, type SimulatorOptions } from '../hosts/sim/simulator.js';
+import { isLimitSet } from '../scenario/overrides.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { listPlannedRows, SECTIONS } from '../scenario/section.js';
 import { maskSecrets } from '../support/redact.js';
@@ -151,6 +152,6 @@ export function testbedOf(scenario: Pick<Scenario, 'plans'>): Testbed {
 const SIMULATED_START_LIMIT = 150e9;
 
 function withPatientStart(scenario: Scenario): Scenario {
-  const isSet = (Object(Object(scenario.source).limits).start ?? scenario.definition.limits?.start) !== undefined;
-  return isSet ? scenario : { ...scenario, limits: { ...scenario.limits, start: SIMULATED_START_LIMIT } };
+  if (isLimitSet(scenario, 'start')) return scenario;
+  return { ...scenario, limits: { ...scenario.limits, start: SIMULATED_START_LIMIT } };
 }

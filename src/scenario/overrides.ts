@@ -92,3 +92,8 @@ export function withSimulator(scenario: Scenario, simulator: SimulatorChoice): S
 export function documentOf(scenario: Scenario): Record<string, unknown> {
   return scenario.source as Record<string, unknown>;
 }
+
+/** Whether the scenario or its system has chosen a limit, which Touchstone must then not extend. */
+export function isLimitSet({ source, definition }: Scenario, limit: 'start' | 'settle'): boolean {
+  return (Object(Object(source).limits)[limit] ?? definition.limits?.[limit]) !== undefined;
+}

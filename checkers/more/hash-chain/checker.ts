@@ -1,6 +1,8 @@
 import { blockHash, GENESIS_HASH, HASH_PROFILES, type LedgerBlock } from '../../../src/history/block-hash.js';
 import type { History } from '../../../src/history/history.js';
 import { formatIncarnation } from '../../analysis/incarnations.js';
+import { areReplicas } from '../../analysis/ownership.js';
+import { whyNoFinalState } from '../../core/preconditions.js';
 import { reportedBlocksOf } from '../../analysis/postings.js';
 import { type Checker, type Findings, safetyRules } from '../../core/checker.js';
 import {
@@ -85,10 +87,13 @@ function check(history: History, options: Record<string, unknown>): Findings {
     if (!(isOpaque && isFirst)) checkPosition(findings, node, chain, block, row);
     appendBlock(chain, block, row);
   }
-  const silent = nodes.filter((node) => !chains.has(node));
-  if (silent.length > 0 && chains.size > 0) {
-    findings.qualify(`nodes that reported no blocks were not checked: ${silent.join(', ')}`);
-  }
+  const silent = nodes.filter(
+    (node) => !chains.has(node) && chains.keys().some((other) => areReplicas(history.header, node, other)),
+  );
+  // Until the system has settled, a node may just lag.
+  if (silent.length > 0 && whyNoFinalState(history) === undefined)
+    findings.lacksEvent('link', spec.hashChain.append, `${silent.join(', ')} reported no blocks, although other replicas did`);
+  else if (silent.length > 0) findings.qualify(`nodes that reported no blocks were not checked: ${silent.join(', ')}`);
   return findings.done({ blocks: reportedBlocksOf(history).length, nodes: chains.size });
 }
 

@@ -63,7 +63,7 @@ function check(history: History): Findings {
     monotonic.length + asserted.length === 0 &&
     agreed.every(({ body }) => addIfAbsent(keys, canonicalJson(body.key)))
   )
-    findings.qualify('no two "agree" events had the same key, so nothing was compared');
+    findings.miss({ why: 'no two "agree" events had the same key, so nothing was compared', settings: { nodes: 2, workload: {} } });
   checkMonotonic(findings, monotonic);
   checkAssert(findings, asserted);
   checkConvergence(findings, monotonic);

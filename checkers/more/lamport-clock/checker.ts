@@ -136,6 +136,9 @@ function createIncarnation() {
     highestReceived: Number.NEGATIVE_INFINITY,
     /** True if a message may have been consumed at an unknown time. */
     uncertain: false,
+    /** Such messages that arrived after the last certain one, and the one with the highest clock among the earlier ones. */
+    possible: [] as number[],
+    passedOver: -1,
     /** How many messages were consumed since the last claim, and the highest clock among them. */
     received: 0,
     highestSinceClaim: Number.NEGATIVE_INFINITY,
@@ -143,10 +146,16 @@ function createIncarnation() {
 }
 
 function onMessage({ history }: State, incarnation: Incarnation, delivery: number, certain: boolean): void {
-  const clock = history.clock[history.ref[delivery]];
+  const clockOf = (one: number) => history.clock[history.ref[one]];
+  const clock = clockOf(delivery);
+  while (certain && incarnation.possible[0] < delivery) {
+    const earlier = incarnation.possible.shift()!;
+    if (!(clockOf(earlier) <= clockOf(incarnation.passedOver))) incarnation.passedOver = earlier;
+  }
   if (Number.isNaN(clock)) return;
   if (!certain) {
     incarnation.uncertain = true;
+    incarnation.possible.push(delivery);
     return;
   }
   incarnation.received++;
@@ -174,6 +183,10 @@ function onClaim(state: State, incarnation: Incarnation, row: number): void {
   incarnation.received = 0;
   incarnation.highestSinceClaim = Number.NEGATIVE_INFINITY;
   if (clock <= incarnation.highestReceived) reportReceive(state, incarnation, row);
+  else if (clock <= history.clock[history.ref[incarnation.passedOver]]) {
+    const why = `the clock of ${formatIncarnation(history, history.process[row])} (event ${row}) is right only if it had not yet handled an earlier message (event ${incarnation.passedOver})`;
+    state.findings.unjudged('receive', 'ambiguous', why);
+  }
   const continuesBroadcast = state.continuesBroadcast(row, clock);
   if (incarnation.last >= 0) {
     counts.steps++;

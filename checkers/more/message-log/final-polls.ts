@@ -48,12 +48,14 @@ export function checkFinalPolls(
   }
   if (isViolated) return;
   const [unlogged] = operations.unloggedFinalPolls;
-  // The log lacks the results by its format, so that no run of the test could show more.
   if (unlogged !== undefined && polls.every(({ invoke }) => invoke < unlogged.invoke)) {
     const count = sum([...logs.values()].map(({ entries, polledOffsets }) => entries.length - polledOffsets.size));
     if (count > 0)
-      findings.warn(
+      findings.unjudged(
+        'unseen',
+        'ambiguous',
         `${pluralize(count, 'acknowledged message was', 'acknowledged messages were')} never polled, but the log omits the results of the final polls`,
+        'unstated-assumption',
       );
     return;
   }

@@ -288,14 +288,10 @@ function requireEachReplica({ history, unjudged }: FindingsBuilder, rule: 'final
 }
 
 /** Compares the final reads that no other check knows, and returns how many pairs it compared. */
-function checkFinalReads({ history, violation, unjudged, qualify }: FindingsBuilder): number {
+function checkFinalReads({ history, violation, unjudged }: FindingsBuilder): number {
   const { compared, disagreements } = finalDisagreementsOf(history);
   const reason = whyNoFinalState(history);
   if (reason !== undefined && compared > 0) unjudged('final-reads', ...reason);
-  const hasLargeInteger = (read: number) =>
-    /[:,[]-?\d{17,}[,\]}]/.test(JSON.stringify(clientOperationsOf(history).result(read)));
-  if (compared > 0 && finalReadsOf(history).operations.some(hasLargeInteger))
-    qualify('integers above 2^53 in the final reads were compared after rounding. Return them as strings');
   // A checker of the user's may expect a difference. The run is undecided if none reads the results.
   const isExpected = history.header.custom?.checkers.length !== 0 && isOpenBank(history.header);
   for (const { text, reads, isLasting } of reason === undefined && !isExpected ? disagreements : []) {

@@ -86,7 +86,7 @@ function checkClaims(history: History): Findings {
     );
   const silent = history.header.nodes.filter((node) => !reporting.has(node) && hasSent(node));
   if (silent.length > 0 && reporting.size > 0)
-    findings.qualify(`nodes that reported no vector clocks were not checked: ${silent.join(', ')}`);
+    findings.unjudged(Object.keys(vectorClock.rules), 'unsupported', `${silent.join(', ')} sent messages, but reported no vector clocks`);
   return findings.done(state.counts);
 }
 

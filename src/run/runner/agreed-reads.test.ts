@@ -20,14 +20,16 @@ test('reads once if the nodes agree, although their untyped gossip never stops',
   expect(readFinally({})).toEqual({ sizes: [6, 6, 6], rounds: 1, violated: [] });
 });
 
-test('repeats the reads until slow nodes have converged', () => {
-  const { sizes, rounds } = readFinally({ everyMs: 8000 });
-  expect(sizes).toEqual([6, 6, 6]);
-  expect(rounds).toBeGreaterThan(2);
+test.each([600, 8000, 30_000, 1e6])('repeats the reads until nodes that gossip every %i ms have converged', (everyMs) => {
+  expect(readFinally({ everyMs })).toMatchObject({ sizes: [6, 6, 6], violated: [] });
 });
 
 test('gives up on nodes that never converge', () => {
-  expect(readFinally({ everyMs: 1e6 })).toMatchObject({ sizes: [2, 2, 2], rounds: 8 });
+  expect(readFinally({ everyMs: 1e9 }).sizes).toEqual([2, 2, 2]);
+});
+
+test('does not wait for timers beyond a limit that the scenario has set', () => {
+  expect(readFinally({ everyMs: 1e6 }, 'limits: {settle: 30s}')).toMatchObject({ sizes: [2, 2, 2], rounds: 8 });
 });
 
 test('gives up sooner on a node that only returns errors', () => {

@@ -1,3 +1,4 @@
+import { isLimitSet } from '../../scenario/overrides.js';
 import type { OperationCompletion } from '../clients/session.js';
 import { patienceOf } from '../patience.js';
 import type { RunComponents } from './dispatch.js';
@@ -95,7 +96,7 @@ export function readInRounds(
     if (hasProgress) lastProgress = clock();
     const standstill = clock() - lastProgress;
     const shown = STANDSTILL_WITH_TIMERS * run.scenario.limits.quiet;
-    const awaitsTimers = patience === undefined && mayTimersAct(standstill);
+    const awaitsTimers = patience === undefined && !isLimitSet(run.scenario, 'settle') && mayTimersAct(standstill);
     const pause = reader.pauseAfterRound(awaitsTimers ? Math.min(standstill, shown) : standstill);
     if (pause === undefined || (clock() >= start + reader.timeout && !awaitsTimers)) return onEnd();
     // A long wait would otherwise fill the history with equal reads.

@@ -248,8 +248,9 @@ test('every file is tested', () => {
   expect(names.sort()).toEqual([...Object.keys(KINDS), 'counter-without-adds'].sort());
 });
 
-test('notes the messages that only unlogged final polls may have returned', async () => {
-  const { out } = await runCli(['check', join(CASES, 'kafka-final-polls.edn')]);
+test('leaves undecided the messages that only unlogged final polls may have returned', async () => {
+  const { code, out } = await runCli(['check', join(CASES, 'kafka-final-polls.edn')]);
+  expect(code).toBe(3);
   expect(out).toMatch(/1\s+acknowledged\s+message\s+was\s+never\s+polled/);
 });
 
