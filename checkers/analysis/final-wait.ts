@@ -9,7 +9,7 @@ export function describeFinalWait(history: History): string {
   const { healed } = runMilestonesOf(history);
   const last = invoke.findLast((_, i) => isHarness(i));
   const waited = healed < 0 || last === undefined ? 0 : history.time[last] - history.time[healed];
-  return waited > 0
+  return waited >= 1e6
     ? ` The run waited ${formatWait(waited)} for that. If it may take longer, raise limits.patience.`
     : '';
 }

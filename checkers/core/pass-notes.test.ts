@@ -21,7 +21,7 @@ const event = (node: string, k: string, fields: object) => ({ v: 'node', k, node
 
 test('a replica without blocks leaves the hash chain undecided once the system has settled', () => {
   const spec = { hashChain: { append: 'block', profile: 'opaque' } };
-  const block = event('n1', 'block', { height: 1, prev: 'a', hash: 'b' });
+  const block = event('n1', 'block', { height: 1, prev: 'a', hash: 'b', from: 'n1', to: 'n2', amount: 1, tx: 't1' });
   expect(check('hash-chain', spec, [block])).toBe('pass');
   expect(check('hash-chain', spec, [block, { v: 'run', k: 'settled' }])).toMatch(/^unknown n2 reported no blocks/);
 });

@@ -139,6 +139,7 @@ function createIncarnation() {
     /** Such messages that arrived after the last certain one, and the one with the highest clock among the earlier ones. */
     possible: [] as number[],
     passedOver: -1,
+    lastCertain: -1,
     /** How many messages were consumed since the last claim, and the highest clock among them. */
     received: 0,
     highestSinceClaim: Number.NEGATIVE_INFINITY,
@@ -148,16 +149,16 @@ function createIncarnation() {
 function onMessage({ history }: State, incarnation: Incarnation, delivery: number, certain: boolean): void {
   const clockOf = (one: number) => history.clock[history.ref[one]];
   const clock = clockOf(delivery);
-  while (certain && incarnation.possible[0] < delivery) {
+  if (certain) incarnation.lastCertain = Math.max(incarnation.lastCertain, delivery);
+  else if (!Number.isNaN(clock)) {
+    incarnation.uncertain = true;
+    incarnation.possible.push(delivery);
+  }
+  while (incarnation.possible[0] < incarnation.lastCertain) {
     const earlier = incarnation.possible.shift()!;
     if (!(clockOf(earlier) <= clockOf(incarnation.passedOver))) incarnation.passedOver = earlier;
   }
-  if (Number.isNaN(clock)) return;
-  if (!certain) {
-    incarnation.uncertain = true;
-    incarnation.possible.push(delivery);
-    return;
-  }
+  if (Number.isNaN(clock) || !certain) return;
   incarnation.received++;
   if (clock > incarnation.highestSinceClaim) incarnation.highestSinceClaim = clock;
   if (clock <= incarnation.highestReceived) return;
