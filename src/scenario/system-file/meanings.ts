@@ -231,7 +231,11 @@ function chooseGenerator(scope: MeaningScope, means: string, argument: string): 
   // A comparison rarely succeeds unless values repeat.
   const hasCas = Object.entries(written).some(([name, one]) => (one.means ?? name) === 'cas');
   const needsUnique = SESSION_CHECKS.some((check) => checks.has(check));
-  if (means === 'cas' && argument === 'from') return SMALL_VALUE;
+  if (means === 'cas' && argument === 'from') {
+    // No fixed range has the unique values, so a client expects what some read has returned.
+    const read = Object.keys(written).find((name) => ['read', 'get'].includes(written[name]!.means ?? name));
+    return needsUnique && read !== undefined ? { from: `${read}.value` } : SMALL_VALUE;
+  }
   if (hasCas && (argument === 'value' || argument === 'to')) return needsUnique ? 'unique' : SMALL_VALUE;
   return GENERATORS[argument];
 }
