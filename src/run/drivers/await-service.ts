@@ -31,12 +31,12 @@ const MIN_PAUSE = 100e6;
 
 const isUnavailable = (found: ReplyClass) => found.class === 'redirected' || found.cause === 'unavailable';
 
-/** `done` gets false if every request was turned away until the patience was spent. Silence is left to the checks. */
+/** `done` gets the last error if every request was turned away until the patience was spent. Silence is left to the checks. */
 export function awaitService(
   { mix, onlyReads, patience }: ServiceWait,
   requests: RequestGenerator,
   ports: ServicePorts,
-  done: (isAvailable: boolean) => void,
+  done: (refusal?: string) => void,
 ): void {
   const { nodes, operations, now, schedule } = ports;
   const { updates, reads } = splitMix(mix, operations);
@@ -45,6 +45,7 @@ export function awaitService(
   const servingReads = new Set<string>();
   const servingUpdates = new Set<string>();
   let isAlwaysTurnedAway = true;
+  let lastError = '';
   let servedAfter: number | undefined;
 
   const serversOf = (name: string) => (reads.includes(name) ? servingReads : servingUpdates);
@@ -70,6 +71,7 @@ export function awaitService(
           ? { class: 'unknown', cause: 'timeout' }
           : ports.classify(request.name, completion);
       if (isAnswer(found)) serversOf(name).add(at);
+      lastError = `"${request.name}" at ${at} ended with ${completion?.why}`;
       isAlwaysTurnedAway &&= isUnavailable(found);
       // Once a request may have taken effect, the others follow, because they may release what it holds.
       const isIdle = index === 0 && isUnavailable(found) && !lacksOnlyReads();
@@ -90,11 +92,12 @@ export function awaitService(
     // If several nodes take updates, the others are hardly followers, and a simulated wait is cheap.
     const awaitsAll = servedAfter === undefined || (servingUpdates.size > 1 && !ports.isRealTime);
     const limit = awaitsAll ? patience : Math.min(patience, 2 * servedAfter!);
-    if (elapsed >= limit || (isServed() && listSlowNodes().length === 0)) return done(!isAlwaysTurnedAway);
+    if (elapsed >= limit || (isServed() && listSlowNodes().length === 0))
+      return done(isAlwaysTurnedAway ? lastError : undefined);
     const pause = Math.min(Math.max(MIN_PAUSE, Math.round(elapsed / 2)), limit - elapsed);
     schedule(now() + pause, () => runRound(round + 1));
   }
 
-  if (names.length === 0) done(true);
+  if (names.length === 0) done();
   else runRound(0);
 }

@@ -82,10 +82,10 @@ function awaitServiceOrStop(
   then: () => void,
 ): void {
   const patience = context.patience?.total ?? DEFAULT_PATIENCE;
-  awaitService({ ...wait, patience }, requests, context, (isAvailable) => {
-    if (isAvailable || stop === undefined) return then();
+  awaitService({ ...wait, patience }, requests, context, (refusal) => {
+    if (refusal === undefined || stop === undefined) return then();
     context.recordStuck(
-      `nothing was tested, because the nodes turned away every request for ${patience / 1e9} s`,
+      `nothing was tested: ${refusal}, and the nodes turned away every request for ${patience / 1e9} s`,
       'patience',
     );
     stop();
