@@ -14,7 +14,7 @@ afterAll(() => rmSync(parent, { recursive: true, force: true }));
 
 // ../service.slow.test.ts runs the example without a bug, and with the one of causal order.
 const CASES: [bug: string, flags: string[], verdict: RegExp][] = [
-  ['CACHE_BALANCES', ['--sim'], /^FAIL +read-your-writes\//],
+  ['CACHE_BALANCES', ['--sim'], /^FAIL .* checks failed: linearizability, read-your-writes\./],
   ['READ_ONE_BY_ONE', ['--sim'], /^FAIL +snapshot-consistency\//],
   ['LOCK_WITHOUT_REVISION', ['--sim'], /^FAIL +mutual-exclusion\//],
   ['SKIP_REVISION_CHECK', ['--sim'], /^FAIL +serializability\//],
