@@ -1,0 +1,24 @@
+/**
+ * The first verdict of `conform --sim` on generated systems. A whole suite takes many seconds, so this is a small sample.
+ * `npm run campaign -- saboteurs --only generated` tries any number.
+ */
+
+import { chooseBlueprint } from '../support/saboteurs/systems/choose-blueprint.js';
+import { sabotageBlueprint } from '../support/saboteurs/systems/sabotages.js';
+import { summarizeBlueprint, trySystem } from '../support/saboteurs/systems/try-system.js';
+
+/** A map, a lease with late grants, a counter whose followers refuse reads, and a register with `cas` and a slow start. */
+const CORRECT_SEEDS = [3, 14, 69, 85];
+/** One for each of twelve sabotages. A suite ends at its first failure, so these are cheap. */
+const SABOTAGED_SEEDS = [7, 9, 10, 11, 13, 57, 133, 135, 136, 138, 147, 158];
+
+const systems = [
+  ...CORRECT_SEEDS.map(chooseBlueprint),
+  ...SABOTAGED_SEEDS.map((seed) => sabotageBlueprint(chooseBlueprint(seed), seed)),
+];
+
+for (const system of systems)
+  test(`${summarizeBlueprint(system)} ${system.sabotage === undefined ? 'passes' : 'fails'}`, async () => {
+    const { wrongVerdict } = await trySystem(system);
+    expect(wrongVerdict).toBeUndefined();
+  });
