@@ -125,8 +125,9 @@ export function hasDrawnSeveralWriters({ history, author }: RunFacts, { checker,
 /** Whether the scenario picks its own operations, and so may be about one feature. A suite must then exercise the other checks. */
 function choosesOperations(history: History): boolean {
   const { steps, workload, generated, requirements } = scenarioFieldsOf(history);
-  // The mix of a search is drawn. A generated scenario that names requirements is an edge case.
-  return steps !== undefined || (generated === true ? requirements : Object(workload).mix) !== undefined;
+  const hasMix = Object(workload).mix !== undefined;
+  // A search draws a mix, and names no requirements. Any other generated scenario is an edge case.
+  return steps !== undefined || (generated === true ? requirements !== undefined || !hasMix : hasMix);
 }
 
 /**

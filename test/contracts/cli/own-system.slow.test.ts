@@ -89,7 +89,7 @@ test('a shrunk scenario finds the system file from its own folder', async () => 
   expect((await record(shrunk)).code).toBe(EXIT.asExpected);
 }, 60_000);
 
-test('conform runs the scenarios beside the file that expect no failure, and seven edge cases', async () => {
+test('conform runs the scenarios beside the file that expect no failure, and eleven edge cases', async () => {
   const { code, out } = await runCli([
     'conform',
     SYSTEM,
@@ -101,7 +101,10 @@ test('conform runs the scenarios beside the file that expect no failure, and sev
     '--json',
     ...newOut(),
   ]);
-  expect([code, JSON.parse(out).conformance.scenarios]).toEqual([EXIT.asExpected, { total: 8, started: 8, passed: 8 }]);
+  expect([code, JSON.parse(out).conformance.scenarios]).toEqual([
+    EXIT.asExpected,
+    { total: 12, started: 12, passed: 12 },
+  ]);
 });
 
 test('bench measures each operation of a system without accounts', async () => {
