@@ -119,6 +119,6 @@ test.each([
   expect(verdict).toBe('unknown');
   expect(checks[0].coverage).toMatchObject({
     testedRules: { right: true, wrong: false },
-    warnings: [expect.stringContaining('"spare" did not run')],
+    unjudged: [{ why: expect.stringContaining('"spare" asserts, but did not run') }],
   });
 });

@@ -127,8 +127,10 @@ function checkRules(history: History, rules: readonly UserRule[], exported: obje
       findings.unjudged(id, 'vacuous', `${why}: it returned early, or its lists were empty. ${available}`, 'idle-rule');
   }
   for (const name of listUnusedExports(exported, rules))
-    findings.warn(
-      `the exported function "${name}" did not run. If it is a rule, put it under "always" or "eventually"`,
+    findings.unjudged(
+      rules[0].id,
+      'broken-checker',
+      `the exported function "${name}" asserts, but did not run. If it is a rule, put it under "always" or "eventually". If it is a helper, move it to a file without rules`,
     );
   const testedRules = listTestedRules(findings, held);
   const found = findings.done({ operations: succeeded, rules: held.size });
