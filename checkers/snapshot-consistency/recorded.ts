@@ -71,11 +71,8 @@ export function checkRecordedStates(context: SnapshotContext): void {
     const summary = `${node.name} recorded ${recorded} for snapshot ${snapshot.name}. Expected ${record.expected}, based on its transfers up to then.`;
     reportLazily('state', () => {
       const { why, steps } = findStateCause(context, part, subtractExact(record.balance, record.expected));
-      return [
-        nameLikelyCause(summary, why || undefined),
-        ...steps,
-        step(`${node.name} records ${recorded}`, record.row),
-      ];
+      const last = step(`${node.name} records ${recorded}`, record.row);
+      return [nameLikelyCause(summary, why || undefined), ...steps, last];
     });
   }
 }

@@ -25,22 +25,23 @@ const IGNORED_SIGNALS = ['SIGCHLD', 'SIGCONT', 'SIGPIPE', 'SIGURG', 'SIGWINCH'];
 
 const status = perIncarnation(() => ({ exiting: false }));
 
-class OutputStream extends Writable {}
+const OUTPUT_STREAM = Object.create(Writable.prototype);
 // In a real process, a pipe is a socket.
-refuseMissingMembers(OutputStream.prototype, Socket.prototype, 'an output stream');
+refuseMissingMembers(OUTPUT_STREAM, Socket.prototype, 'an output stream');
 
 /** Only the global console has these. They do nothing without an inspector. */
 const { profile, profileEnd, timeStamp, context, createTask } = console as Untyped;
 const CONSOLE_EXTRAS = { Console, profile, profileEnd, timeStamp, context, createTask };
 
 function createOutputStream(fd: number): Writable {
-  const stream = new OutputStream({
+  const stream = new Writable({
     decodeStrings: false,
     write(chunk, _encoding, done) {
       sendFrame(outputFrameOf(fd), chunk);
       done();
     },
   });
+  Object.setPrototypeOf(stream, OUTPUT_STREAM);
   const writeToStream: Untyped = stream.write;
   /** Plain text needs none of the stream's bookkeeping, which includes a tick after each write. */
   function write(...args: unknown[]): boolean {

@@ -29,21 +29,22 @@ const input = perIncarnation(() => ({
   reads: [] as (() => void)[],
 }));
 
-class InputStream extends Readable {}
+const INPUT_STREAM = Object.create(Readable.prototype);
 // In a real process, a pipe is a socket.
-refuseMissingMembers(InputStream.prototype, Socket.prototype, 'process.stdin');
+refuseMissingMembers(INPUT_STREAM, Socket.prototype, 'process.stdin');
 
 /** Returns `process.stdin`. */
 export function stdinStream(): Readable {
   const state = input();
   if (state.stream !== undefined) return state.stream;
-  const stream = new InputStream({
+  const stream = new Readable({
     read() {
       // On NATS it is empty. The real stdin would not do, because it ends only once in a process that serves many runs.
       if (incarnation.isStdio) state.isReading = true;
       else this.push(null);
     },
   });
+  Object.setPrototypeOf(stream, INPUT_STREAM);
   const reference = (isReferenced: boolean) => () => {
     state.isReferenced = isReferenced;
     return stream;

@@ -1,4 +1,4 @@
-import { LongDecimal } from './exact-numbers.js';
+import { isLongDecimal } from './exact-numbers.js';
 
 /** A summary of plain data that is much cheaper than its fingerprint. Equal data has equal digests. */
 export interface DataDigest {
@@ -37,7 +37,7 @@ function absorb(seed: number, value: unknown, digest: DataDigest): number {
   if (typeof value === 'string') return absorbText(seed, value, digest);
   if (typeof value === 'boolean') return mixHash(seed + 0x51ed27, value ? 2 : 3);
   if (value === null || value === undefined) return mixHash(seed + 0x51ed27, value === null ? 4 : 5);
-  if (typeof value === 'bigint' || value instanceof LongDecimal) return absorbText(~seed, String(value), digest);
+  if (typeof value === 'bigint' || isLongDecimal(value)) return absorbText(~seed, String(value), digest);
   if (typeof value !== 'object') throw new TypeError(`it contains a ${typeof value}`);
   let hash = mixHash(seed, 0x2545f491);
   let fields = 0;

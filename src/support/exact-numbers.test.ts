@@ -11,7 +11,8 @@ const toValue = (count: bigint) => parseExactNumber(`${count}e-${SCALE}`);
 test('sums and comparisons agree with those of integers, and equal values are identical', async () => {
   await fc.assert(
     fc.property(units, units, (a, b) => {
-      const [x, y] = [toValue(a), toValue(b)];
+      const x = toValue(a);
+      const y = toValue(b);
       const { count, times } = findCommonUnit([x, y]);
       expect([addExact(x, y) === toValue(a + b), subtractExact(x, y) === toValue(a - b)]).toEqual([true, true]);
       expect([isBelow(x, y), x === y, times(count(x)) === x]).toEqual([a < b, a === b, true]);

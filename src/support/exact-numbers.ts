@@ -17,44 +17,46 @@ export type ExactNumber = number | bigint | LongDecimal;
 export const toRawJson = (text: string): unknown => Object(JSON).rawJSON(text);
 
 /** Operators see the nearest double. Equal values are the same object. */
-export class LongDecimal {
-  static readonly #instances = new Map<string, WeakRef<LongDecimal>>();
-  static readonly #registry = new FinalizationRegistry<string>((text) => {
-    if (LongDecimal.#instances.get(text)?.deref() === undefined) LongDecimal.#instances.delete(text);
-  });
-
+export interface LongDecimal {
   /** It is a field, so that even a plain copy differs from that of another value. */
   readonly decimal: string;
+  valueOf(): number;
+  toString(): string;
+  toJSON(): unknown;
+}
 
-  private constructor(decimal: string) {
-    this.decimal = decimal;
-    Object.freeze(this);
-  }
-
-  static of(text: string): LongDecimal {
-    const known = LongDecimal.#instances.get(text)?.deref();
-    if (known !== undefined) return known;
-    const created = new LongDecimal(text);
-    LongDecimal.#instances.set(text, new WeakRef(created));
-    LongDecimal.#registry.register(created, text);
-    return created;
-  }
-
-  valueOf(): number {
+const LONG_DECIMAL: Omit<LongDecimal, 'decimal'> & ThisType<LongDecimal> = {
+  valueOf() {
     return Number(this.decimal);
-  }
-
-  toString(): string {
+  },
+  toString() {
     return this.decimal;
-  }
-
-  toJSON(): unknown {
+  },
+  toJSON() {
     return toRawJson(this.decimal);
-  }
+  },
+};
+
+const longDecimals = new Map<string, WeakRef<LongDecimal>>();
+const collected = new FinalizationRegistry<string>((text) => {
+  if (longDecimals.get(text)?.deref() === undefined) longDecimals.delete(text);
+});
+
+function internLongDecimal(decimal: string): LongDecimal {
+  const known = longDecimals.get(decimal)?.deref();
+  if (known !== undefined) return known;
+  const created: LongDecimal = Object.freeze(Object.assign(Object.create(LONG_DECIMAL), { decimal }));
+  longDecimals.set(decimal, new WeakRef(created));
+  collected.register(created, decimal);
+  return created;
+}
+
+export function isLongDecimal(value: unknown): value is LongDecimal {
+  return typeof value === 'object' && value !== null && Object.getPrototypeOf(value) === LONG_DECIMAL;
 }
 
 export function isExactNumber(value: unknown): value is ExactNumber {
-  return typeof value === 'number' || typeof value === 'bigint' || value instanceof LongDecimal;
+  return typeof value === 'number' || typeof value === 'bigint' || isLongDecimal(value);
 }
 
 export function isExactInteger(value: unknown): value is number | bigint {
@@ -63,7 +65,7 @@ export function isExactInteger(value: unknown): value is number | bigint {
 
 /** Whether a JSON value is an object or a list. */
 export function isJsonContainer(value: unknown): value is object {
-  return typeof value === 'object' && value !== null && !(value instanceof LongDecimal);
+  return typeof value === 'object' && value !== null && !isLongDecimal(value);
 }
 
 /** The value `units / 10^scale`. The scale is not negative. */
@@ -99,7 +101,7 @@ function fromDecimal({ units, scale }: Decimal): ExactNumber {
   const digits = String(units < 0n ? -units : units).padStart(scale + 1, '0');
   const text = `${units < 0n ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
   const double = Number(text);
-  return isFiniteExact(double) && isSameDecimal(toDecimal(double), { units, scale }) ? double : LongDecimal.of(text);
+  return isFiniteExact(double) && isSameDecimal(toDecimal(double), { units, scale }) ? double : internLongDecimal(text);
 }
 
 /** Parses a number of JSON. */
@@ -137,14 +139,15 @@ export function addExact(a: ExactNumber, b: ExactNumber): ExactNumber {
 
 function addDecimals(a: ExactNumber, b: ExactNumber): ExactNumber {
   if (!isFiniteExact(a) || !isFiniteExact(b)) return Number(a) + Number(b);
-  const [x, y] = [toDecimal(a), toDecimal(b)];
+  const x = toDecimal(a);
+  const y = toDecimal(b);
   const scale = Math.max(x.scale, y.scale);
   return fromDecimal({ units: unitsAt(x, scale) + unitsAt(y, scale), scale });
 }
 
 export function negateExact(value: ExactNumber): ExactNumber {
   if (typeof value !== 'object') return -value;
-  return LongDecimal.of(value.decimal.startsWith('-') ? value.decimal.slice(1) : `-${value.decimal}`);
+  return internLongDecimal(value.decimal.startsWith('-') ? value.decimal.slice(1) : `-${value.decimal}`);
 }
 
 export const subtractExact = (a: ExactNumber, b: ExactNumber): ExactNumber => addExact(a, negateExact(b));
@@ -192,7 +195,8 @@ export function findCommonUnit(values: readonly ExactNumber[]): CommonUnit {
     count(value) {
       const decimal = toDecimal(value);
       const finest = Math.max(scale, decimal.scale);
-      const [dividend, divisor] = [unitsAt(decimal, finest), unitsAt({ units, scale }, finest)];
+      const dividend = unitsAt(decimal, finest);
+      const divisor = unitsAt({ units, scale }, finest);
       return dividend / divisor - (dividend % divisor < 0n ? 1n : 0n);
     },
     times: (count) => fromDecimal({ units: units * BigInt(count), scale }),

@@ -5,8 +5,6 @@ import { traitsOf } from '../../../src/history/traits.js';
 import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
 import {
   type ExactNumber,
-  findCommonUnit,
-  isExactInteger,
   isExactNumber,
   isFiniteExact,
   isNegative,
@@ -22,7 +20,7 @@ import { oncePerHistory } from '../once-per-history.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../operations.js';
 import { clientRepliesOf, isDefiniteErrorReply, lastRepliesOf, type ObservedReply } from '../replies.js';
 import { operationNoun } from '../transfer-requests.js';
-import { debitsOf, type Leg, type LegChange, mergeLegs, totalChangeBy, transferLegs } from './legs.js';
+import { debitsOf, findBankUnit, type Leg, type LegChange, mergeLegs, totalChangeBy, transferLegs } from './legs.js';
 import { type Stamps, stampsIn } from './stamps.js';
 
 /** Whether the history is of `system: bank`, or of a system file with accounts. Only its replies to clients are known. */
@@ -111,7 +109,9 @@ interface UnreadableResult {
 export const openBankOf = oncePerHistory((history): OpenBank => {
   const initial = new Map(Object.entries(history.header.accounts));
   const { requests, unreadable } = collectCalls(history, initial);
-  const unit = assignUnit(requests);
+  const updates = requests.filter((call) => call.is !== 'read');
+  const unit = findBankUnit(updates);
+  if (unit !== 1) for (const update of updates) update.unit = unit;
   const all = mergeAttempts(requests);
   const isValid = (call: BankCall) => call.is === 'read' || (isExecutable(call, initial) && !isUnbalanced(call));
   // An unbalanced post has a clear effect, so the reads that show it need not be blamed too.
@@ -133,15 +133,6 @@ export const openBankOf = oncePerHistory((history): OpenBank => {
     finalReads: calls.filter((call): call is ReadCall => call.is === 'read' && lastRound.has(call.operation)),
   };
 });
-
-function assignUnit(calls: readonly BankCall[]): ExactNumber {
-  const updates = calls.filter((call) => call.is !== 'read');
-  if (updates.every(({ requested }) => requested.every(({ change }) => isExactInteger(change)))) return 1;
-  // The initial balances are integers.
-  const { size } = findCommonUnit([1, ...updates.flatMap(({ requested }) => requested.map(({ change }) => change))]);
-  for (const update of updates) update.unit = size;
-  return size;
-}
 
 const hasEffect = (call: BankCall): call is TransferCall => call.is === 'applied' || call.is === 'in-doubt';
 

@@ -9,6 +9,7 @@ import {
   type ExactNumber,
   findCommonUnit,
   isBelow,
+  isExactInteger,
   isFiniteExact,
   isPositive,
   maxExact,
@@ -110,4 +111,10 @@ export function createAmountHash(unit: ExactNumber): (amount: ExactNumber) => nu
     if (unit === 1 && Number.isSafeInteger(amount)) return (amount as number) | 0;
     return isFiniteExact(amount) ? Number(BigInt.asIntN(32, count(amount))) : 0;
   };
+}
+
+/** Returns the greatest amount of which the changes and all integers, such as the initial balances, are multiples. */
+export function findBankUnit(updates: readonly { requested: readonly LegChange[] }[]): ExactNumber {
+  if (updates.every(({ requested }) => requested.every(({ change }) => isExactInteger(change)))) return 1;
+  return findCommonUnit([1, ...updates.flatMap(({ requested }) => requested.map(({ change }) => change))]).size;
 }

@@ -143,7 +143,8 @@ function tryAllSets(
     sums.map((sum, account) => addExact(sum, part(changeBy(option, account))));
   const zeros: ExactNumber[] = gaps.map(() => 0);
   // For each number of options: how far the first ones can lower and raise each balance.
-  const [lowest, highest] = [[zeros], [zeros]];
+  const lowest = [zeros];
+  const highest = [zeros];
   for (const option of options) {
     lowest.push(addLegs(lowest.at(-1)!, option, (change) => minExact(0, change)));
     highest.push(addLegs(highest.at(-1)!, option, (change) => maxExact(0, change)));

@@ -1,4 +1,4 @@
-import { LongDecimal } from '../../support/exact-numbers.js';
+import { parseExactNumber } from '../../support/exact-numbers.js';
 import { canonicalJson, parseExactJson } from './exact-json.js';
 
 test.each([
@@ -23,7 +23,7 @@ test.each([
   ['0.30000000000000004', 0.30000000000000004],
   ['0.10000000000000001', 0.1],
   ['0.100000000000000000000', 0.1],
-  ['0.1000000000000000010', LongDecimal.of('0.100000000000000001')],
+  ['0.1000000000000000010', parseExactNumber('0.100000000000000001')],
   ['1.000000000000000e-999999999', 0],
   ['{"$integer":"9007199254740993"}', 9007199254740993n],
 ])('%s has one form', (text, value) => {

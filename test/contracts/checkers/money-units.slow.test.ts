@@ -1,13 +1,13 @@
 /** The law of exact money: a ledger's verdicts depend neither on its unit, nor on money that no request can reach. */
 
+import { nodeAt } from '../../../checkers/analysis/incarnations.js';
+import { runChecker } from '../../../checkers/core/run-checker.js';
+import { CHECKERS } from '../../../checkers/registry.js';
 import type { History } from '../../../src/history/history.js';
 import { addExact, type ExactNumber, findCommonUnit, parseExactNumber } from '../../../src/support/exact-numbers.js';
-import { toLedgerHistory } from '../../../test/support/open-bank/ledger-updates.js';
-import { createTinyBankRun } from '../../../test/support/open-bank/tiny-bank-runs.js';
-import { createWeakLedgerRun } from '../../../test/support/open-bank/weak-ledger-runs.js';
-import { runChecker } from '../../core/run-checker.js';
-import { CHECKERS } from '../../registry.js';
-import { nodeAt } from '../incarnations.js';
+import { toLedgerHistory } from '../../support/open-bank/ledger-updates.js';
+import { createTinyBankRun } from '../../support/open-bank/tiny-bank-runs.js';
+import { createWeakLedgerRun } from '../../support/open-bank/weak-ledger-runs.js';
 
 const SEEDS = 20;
 const CHECKS = [
