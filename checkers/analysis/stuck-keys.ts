@@ -9,7 +9,7 @@ import { meaningOf, vocabularyEntryOf } from '../../src/history/meaning.js';
 import { withCheckFields } from '../../src/history/meaning-view.js';
 import { isConflictCode, isTurnedAwayCode, listUpdateKeys } from '../../src/history/update-keys.js';
 import { isUpdateIn } from '../../src/history/updates.js';
-import { getOrCreate } from '../../src/support/collections.js';
+import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
 import { joinWithAnd, truncateText } from '../../src/support/format-text.js';
 import { faultImpactOf } from '../core/exercise/faults.js';
 import { oncePerHistory } from './once-per-history.js';
@@ -43,13 +43,13 @@ export const stuckKeysOf = oncePerHistory((recorded: History): StuckKey[] => {
     for (const key of listUpdateKeys(meaningAt(i), args(i))) getOrCreate(byKey, key, () => []).push(i);
   const isServed = (i: number) => classes[i].class === 'acknowledged';
   const lastServed = new Map(updates.filter(isServed).map((i) => [args(i).do, i]));
+  const contended = new Set([...byKey.values()].flatMap((all) => listOverlapping(all, invoke, end)));
   const found: StuckKey[] = [];
   for (const [key, all] of byKey) {
-    const alone = listAlone(all, invoke, end);
     for (const [name, sent] of Map.groupBy(all, (i) => String(args(i).do))) {
       const since = Math.max(lastEnd, end[sent.findLast(isServed) ?? -1] ?? -1);
       const failed = sent.filter(
-        (i) => invoke[i] > since && alone.has(i) && !classes[i].isDeclared && !isExpected(history, i),
+        (i) => invoke[i] > since && !contended.has(i) && !classes[i].isDeclared && !isExpected(history, i),
       );
       const add = (isConflict: boolean, attempts: number[], last = attempts.at(-1)!) => {
         const length = history.time[invoke[last]] - history.time[invoke[attempts[0]]];
@@ -69,16 +69,15 @@ export const stuckKeysOf = oncePerHistory((recorded: History): StuckKey[] => {
   return found.sort((a, b) => b.length - a.length);
 });
 
-/** Returns the operations that overlap none of the others. They are in the order of their invocations. */
-function listAlone(operations: readonly number[], invoke: Int32Array, end: Int32Array): Set<number> {
-  const alone = new Set<number>();
+/** Returns the operations that overlap one of the others. They are in the order of their invocations. */
+function listOverlapping(operations: readonly number[], invoke: Int32Array, end: Int32Array): number[] {
   let busyUntil = -1;
-  for (const [k, i] of operations.entries()) {
+  return operations.filter((i, k) => {
     const ends = end[i] < 0 ? Infinity : end[i];
-    if (invoke[i] > busyUntil && !(invoke[operations[k + 1]] < ends)) alone.add(i);
+    const overlaps = invoke[i] < busyUntil || invoke[operations[k + 1]] < ends;
     busyUntil = Math.max(busyUntil, ends);
-  }
-  return alone;
+    return overlaps;
+  });
 }
 
 const MAX_NAMED_KEYS = 5;
@@ -86,8 +85,13 @@ const MAX_NAMED_KEYS = 5;
 /** Returns a clause about the first of these, which also names the other keys that are stuck in the same way. */
 export function describeStuckKeys(stuck: readonly StuckKey[]): string {
   const [{ name, isConflict }] = stuck;
-  const alike = stuck.filter((one) => one.name === name && one.isConflict === isConflict);
-  const keys = alike.some(({ key }) => key === '') ? [] : alike.map(({ key }) => truncateText(key, 40)).sort();
+  const all = stuck.filter((one) => one.name === name && one.isConflict === isConflict);
+  // A key that only ever failed together with stuck ones is innocent.
+  const explained = new Set<number>();
+  const alike = all
+    .toSorted((a, b) => b.attempts.length - a.attempts.length)
+    .filter(({ attempts }) => attempts.filter((i) => addIfAbsent(explained, i)).length > 0);
+  const keys = alike.some(({ key }) => key === '') ? [] : alike.map(({ key }) => truncateText(key, 60)).sort();
   const named = keys.length > MAX_NAMED_KEYS ? [...keys.slice(0, MAX_NAMED_KEYS), 'others'] : keys;
   const subject = `"${name}" no longer works${keys.length === 0 ? '' : ` for ${joinWithAnd(named)}`}`;
   return `${subject}: ${isConflict ? 'it meets a conflict although no other update competes with it' : 'every node turns it away, but serves other keys'}`;

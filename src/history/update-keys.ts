@@ -6,6 +6,9 @@ type Fields = Record<string, unknown>;
 /** A lock stays with its holder for as long as that likes. */
 const WAITING_MEANINGS = ['acquire', 'release'];
 
+/** A system may lock only the first key of an update, so a key in that place is judged by itself too. */
+const AS_FIRST = ' (if it comes first)';
+
 /**
  * Names what an update works on, such as `account a` or `key 3`. `args` are in the checks' names. Of an operation without a meaning,
  * any argument may be the key. The empty name stands for a state without keys.
@@ -25,7 +28,9 @@ export function listUpdateKeys(meaning: string, args: Fields): string[] {
       : state === 'money'
         ? name('account', [args.from, args.to, args.account, ...listOf(args.legs).map((leg) => leg.account ?? leg[0])])
         : name('key', [args.key, ...listOf(args.ops).map((step) => step[1])]);
-  return keys.length === 0 || state === undefined ? [...keys, ''] : keys;
+  if (keys.length === 0 || state === undefined) return [...keys, ''];
+  const mayHaveSeveral = keys.length > 1 || args.ops !== undefined || args.legs !== undefined;
+  return mayHaveSeveral ? [...keys, `${keys[0]}${AS_FIRST}`] : keys;
 }
 
 export function isConflictCode(code: unknown): boolean {

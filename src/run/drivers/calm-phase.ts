@@ -122,7 +122,8 @@ function* probeKeys(
   { nodes, clients, now, interpretProbe }: CalmPorts,
 ): CalmSteps {
   const clientNames = [...clients.keys()];
-  let pending = requests.listTroubledKeys().slice(-MAX_PROBED_KEYS);
+  const byConflicts = requests.listTroubledKeys().sort((a, b) => a.conflicts - b.conflicts);
+  let pending = byConflicts.slice(-MAX_PROBED_KEYS);
   let deadline = Infinity;
   for (let round = 0, isLast = false; pending.length > 0 && !isLast; round++) {
     if (round > 0) yield { pause: Math.max(0, Math.min(patience.firstPause * 2 ** round, deadline - now())) };

@@ -8,7 +8,7 @@ import type { OperationCompletion, OperationRequest } from '../clients/session.j
 export interface TroubledKey {
   name: string;
   key: string;
-  isSuspect: boolean;
+  conflicts: number;
   /** Whether one had an unknown outcome, and so may have left the key locked. */
   isInDoubt: boolean;
   /** The nodes that have turned one away. */
@@ -39,12 +39,12 @@ export function createTroubledKeys() {
         const one = getOrCreate(troubled, `${name} ${key}`, () => ({
           name,
           key,
-          isSuspect: false,
+          conflicts: 0,
           isInDoubt: false,
           refusers: new Set<string>(),
         }));
         if (kind === 'info') one.isInDoubt = true;
-        else if (isConflictCode(errorCode)) one.isSuspect = true;
+        else if (isConflictCode(errorCode)) one.conflicts++;
         else if (vocabularyEntryOf(request.operation.meaning?.means ?? name) !== undefined) one.refusers.add(at);
       }
     },
@@ -54,8 +54,8 @@ export function createTroubledKeys() {
      */
     list: (serverOf: (name: string) => string | undefined): TroubledKey[] =>
       [...troubled.values()].filter(
-        ({ name, isSuspect, isInDoubt, refusers }) =>
-          isSuspect || (isInDoubt && hasConflicts) || refusers.has(serverOf(name) ?? ''),
+        ({ name, conflicts, isInDoubt, refusers }) =>
+          conflicts > 0 || (isInDoubt && hasConflicts) || refusers.has(serverOf(name) ?? ''),
       ),
   };
 }

@@ -27,7 +27,9 @@ async function run(command: string, flags = ['--sim']): Promise<[code: number, o
   return [code, `${out}${err}`.replace(/\s+/g, ' ')];
 }
 
-test.each([
+type Case = [command: string, code: number, output: RegExp];
+
+test.each<Case>([
   ['skipped-message', 1, /^FAIL causal-order\/\w+: n\d delivered chat \(.*, but never chat /],
   ['invented-delivery', 1, /^FAIL causal-order\/unsent: n1 delivered a message with origin "n2" and n 9001/],
   ['late-broadcast', 0, /^PASS/],
@@ -38,7 +40,7 @@ test.each([
   ['stuck-key bug=false', 0, /^PASS/],
   ['stuck-key/calm.yaml', 1, /^FAIL progress\/unrecovered: "pay" no longer works for account \w and account \w: /],
   ['stuck-key/calm.yaml bug=false', 0, /^PASS/],
-  ...[700, 12_000, 30_000, 600_000].map((ms) => [`slow-timer periodMs=${ms}`, 0, /^PASS/] as const),
+  ...[700, 12_000, 30_000, 600_000].map((ms): Case => [`slow-timer periodMs=${ms}`, 0, /^PASS/]),
   ['slow-timer isDeaf=true', 1, /lacks tag \d\. The run waited 1\d\d\.\d s for that\. .* limits\.patience/],
   ['slow-start', 0, /^PASS/],
   ['slow-start startMs=60000', 0, /^PASS/],
