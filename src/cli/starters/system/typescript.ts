@@ -2,7 +2,7 @@
 
 import { formatTsconfig, NODE_TOOLS } from '../manifest.js';
 import { describeMissingHandler, type SkeletonLanguage } from './language.js';
-import type { ProtocolDescription, ProtocolEntry, ProtocolMessage } from './protocol.ts';
+import type { ProtocolDescription, ProtocolEntry, ProtocolMessage } from './protocol.js';
 import type { Shape } from './shape.js';
 import { quoteSourceString, toCommentSentence, toPascalCase } from './source-text.js';
 
@@ -109,7 +109,7 @@ export const TYPESCRIPT_SKELETON: SkeletonLanguage = {
       ? `${OWN_MESSAGES}\ntype Protocol = ${name} & { messages: object };`
       : `type Protocol = ${name};`;
     const node = `import { type BodyOf, type Handlers, type Message, serve } from ${NODE_MODULE};
-import type { ${name} } from './protocol.js';
+import type { ${name} } from './protocol.ts';
 
 ${alias}
 
