@@ -32,7 +32,7 @@ const OWN_NAMES: Record<string, string> = {
 };
 
 const SESSION_CHECKS = ['read-your-writes', 'monotonic-reads', 'causal-order'];
-/** These compare only the reads at one node, so they hold without a session token. */
+/** These hold without a session token, because each client then stays with one node. */
 const PREFIX_CHECKS = ['monotonic-writes', 'writes-follow-reads'];
 
 /** Returns the correct system of a seed. */
@@ -68,6 +68,8 @@ export function chooseBlueprint(seed: number): Blueprint {
     warmUpMs: delaysInit ? 0 : startMs,
     initDelayMs: delaysInit ? startMs : 0,
   };
+  // Two nodes on FIFO links never hold a message back, so no run could exercise the check of their broadcast.
+  if (data === 'broadcast' && draft.nodeCounts?.every((count) => count < 3)) draft.tolerates.reordering = true;
   return { ...draft, ...chooseChecks(choices, draft) };
 }
 

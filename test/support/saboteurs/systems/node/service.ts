@@ -29,7 +29,7 @@ export interface Service {
 
 export type StartService = (node: NodeContext, system: Blueprint, balances: Record<string, number>) => Service;
 
-/** With the sabotage "has a split brain", a node acts alone once it has waited this long. */
+/** With the sabotages "has a split brain" and "skips a message", a node waits only this long for another. */
 export const GIVE_UP_MS = 300;
 
 export const listNodes = (node: NodeContext): string[] => [node.id, ...node.peers].sort();
