@@ -132,9 +132,9 @@ function delayUntilServing(fields: ScenarioFields, { warmUpMs }: SystemProfile):
   const [first = { wait: '0ms' }, ...rest] = (fields.steps ?? []) as ScenarioFields[];
   const extend = (span: unknown) => toDuration(warmUpMs + (parseDuration(span) ?? 0) / 1e6);
   const requests = (first.together ?? [first]) as ScenarioFields[];
-  const delayed = first.wait
-    ? { wait: extend(first.wait) }
-    : { together: requests.map((request) => ({ ...request, after: extend(request.after) })) };
+  // A request in `together` cannot run in the background.
+  const delay = ({ background: _, ...request }: ScenarioFields) => ({ ...request, after: extend(request.after) });
+  const delayed = first.wait ? { wait: extend(first.wait) } : { together: requests.map(delay) };
   return { ...fields, steps: [delayed, ...rest] };
 }
 
