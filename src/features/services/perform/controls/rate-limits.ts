@@ -1,6 +1,7 @@
 import type { TrialEvent, TrialRequest } from '../../../../history/trial-events.js';
 import type { OperationStep } from '../../../../scenario/scenario.js';
 import { isAcknowledged } from '../../compare/serial-runs.js';
+import { isRaceTrial } from '../../model/trials.js';
 import { runBackToBack } from '../trial/reference-trials.js';
 import type { TrialTask } from '../trial/task.js';
 import { findSerialRuns, hasTimeout, markRefusalsInBody, type Round, UnsteadyError } from './round.js';
@@ -21,13 +22,13 @@ const REPETITIONS = 5;
  * Returns whether a race has refused a request that succeeds alone. The same refusal in the serial run of the pair proves nothing,
  * because the limit may have hit that run too.
  */
-export function mayBeRateLimited(round: Round, { requests }: TrialEvent): boolean {
-  if (round.usesFreshMembers) return false;
+export function mayBeRateLimited(round: Round, trial: TrialEvent): boolean {
+  if (round.usesFreshMembers || !isRaceTrial(trial)) return false;
   // Some limiters, such as that of nginx, refuse with 503.
   const isRefused = ({ outcome, reply }: TrialRequest) => outcome === 'refused' || Object(reply).status === 503;
   const succeedsAlone = (request: TrialRequest) =>
     round.serial.find([request]).some((run) => isAcknowledged(run.requests[0]));
-  return requests.length > 1 && requests.filter(isRefused).some(succeedsAlone);
+  return trial.requests.filter(isRefused).some(succeedsAlone);
 }
 
 /** Throws UnsteadyError if the outcomes of the pair depend on the requests of earlier runs. */

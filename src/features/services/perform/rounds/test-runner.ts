@@ -111,7 +111,7 @@ export function createTestRunner(round: Round, onTest: (name: string) => void) {
         if (listDifferingPaths(observations, round.serial).length > 0) withWrongData.add(subject);
       }
     }
-    if (isRacePlan(plan) && mayBeRateLimited(round, observations[0]) && addIfAbsent(checkedForLimit, subject))
+    if (mayBeRateLimited(round, observations[0]) && addIfAbsent(checkedForLimit, subject))
       yield* ruleOutRateLimit(round, plan.requests);
     if (!unrepeatable.has(plan.requests[0])) yield* requireRecovery(round, test, plan);
     return trial.problem === undefined;
