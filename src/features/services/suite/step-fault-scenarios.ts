@@ -103,8 +103,8 @@ export function faultEachStep(
 }
 
 /**
- * Extends a script for a fault at `member`. It waits for a leased job to be retried, or a restarted member to warm up. Unless a final read will do so, it then sends
- * requests that show whether the service works again.
+ * Extends a script for a fault at `member`. It waits for a leased job to be retried, or a restarted member to warm up. Unless a final
+ * read will do so, it then sends requests that show whether the service works again.
  */
 function scriptFault(
   { pilot }: SuiteInputs,

@@ -62,7 +62,7 @@ class Subscription(Refusing):
         except (TimeoutError, asyncio.CancelledError) as error:
             if self._client.is_closed:
                 raise errors.ConnectionClosedError from None
-            if isinstance(error, asyncio.TimeoutError):
+            if isinstance(error, TimeoutError):
                 raise errors.TimeoutError from None
             raise
         finally:

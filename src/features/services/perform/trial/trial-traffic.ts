@@ -17,7 +17,7 @@ export interface TrialTraffic {
   /** Like `listen`, but only for the first message that matches. The listener is removed before `action` runs, so that may set another. */
   listenOnce(matches: (message: WireMessage) => boolean, action: (message: WireMessage) => void): void;
   stopListening(): void;
-  /** Calls `watcher` with each message until the returned function is called, whoever listens meanwhile. */
+  /** Calls `watcher` with each message until the returned function is called. Unlike a listener, it is not replaced by the next one. */
   watch(watcher: (message: WireMessage) => void): () => void;
   /** Moves the exchanges that are worth keeping to `earlier`, and empties `sent`. */
   beginTrial(): void;
