@@ -22,7 +22,7 @@ export interface ConformHooks {
   onVerdict?(run: ConformanceRun, errorText: string | undefined): void;
   /** Receives the runs in the planned order. */
   onRun?(run: ConformanceRun, history: History | undefined): void;
-  /** Receives the first run of a scenario that needs an optional feature which the programs lack. */
+  /** Receives the first run of a scenario that does not count, as when the programs lack an optional feature. */
   onSkipped?(run: ConformanceRun, why: string): void;
   /** Receives the run at which the generated search failed. */
   onSearchFailure?(report: Report, history: History | undefined): void;
