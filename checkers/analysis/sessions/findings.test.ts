@@ -159,3 +159,17 @@ test.each([
   const spec = { ...minimalHeader().spec, observation: 'balance-only' as const };
   expect(verdictFor(exchanges, readYourWrites, { spec, host }).verdict).toBe(verdict);
 });
+
+test.each<[(number | bigint)[], number | bigint, string]>([
+  [[0.1, 0.2, 0.6], 100.9, 'pass'],
+  [[0.1, 0.2, 0.6], 100.3, 'fail'],
+  [[2n ** 53n + 1n], 2n ** 53n + 101n, 'pass'],
+  [[2n ** 53n + 1n], 100, 'fail'],
+])('after the deposits %p, the balance %p gives: %s', (amounts, balance, verdict) => {
+  const deposits = amounts.map(
+    (amount, i): Exchange => ['c1', 'n1', { do: 'deposit', amount, tx: `t${i}` }, { result: 'applied' }],
+  );
+  const spec = { ...minimalHeader().spec, observation: 'balance-only' as const, changes: { deposit: 1 } };
+  const query: Exchange = ['c1', 'n2', { do: 'query' }, { result: 'read', balance }];
+  expect(verdictFor([...deposits, query], readYourWrites, { spec }).verdict).toBe(verdict);
+});

@@ -1,5 +1,20 @@
 import type { History } from '../../../src/history/history.js';
 import { getOrCreate } from '../../../src/support/collections.js';
+import {
+  absExact,
+  addExact,
+  areSmallIntegers,
+  type CommonUnit,
+  type ExactNumber,
+  findCommonUnit,
+  isExactNumber,
+  isFiniteExact,
+  isNegative,
+  negateExact,
+  subtractExact,
+  sumExact,
+  toExactNumber,
+} from '../../../src/support/exact-numbers.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 import { clientOperationsOf, ENDED_FAIL } from '../operations.js';
 import { parseTransferTerms } from '../transfer-requests.js';
@@ -17,9 +32,9 @@ interface AccountWrites {
   session: number;
   /** The invocation event of each write, ascending. */
   rows: number[];
-  changes: number[];
+  changes: ExactNumber[];
   /** Prefix sums of `changes`, starting with 0. */
-  sums: number[];
+  sums: ExactNumber[];
 }
 
 /**
@@ -49,13 +64,13 @@ export function createBalanceDecoder(history: History, streams: string[]): Resul
           index: -1,
         }))
       : [];
-    if (typeof balance !== 'number') {
+    if (!isExactNumber(balance)) {
       // A refusal without a balance is provably stale if the session's own writes leave enough money.
       const [{ account, change } = { account: '', change: 0 }] = changes;
-      const isOwn = outcome === 'refused' && changes.length === 1 && knownStreams[0]?.session === session;
+      const [own] = knownStreams;
+      const isOwn = outcome === 'refused' && changes.length === 1 && own?.session === session && account in accounts;
       const lacksOwnWrites =
-        isOwn &&
-        accounts[account] + knownStreams[0].sums[firstAbove(knownStreams[0].rows, end[operation])] + change >= 0;
+        isOwn && !isNegative(sumExact([accounts[account], own.sums[firstAbove(own.rows, end[operation])], change]));
       return { state: lacksOwnWrites || outcome === 'read' ? 'unclear' : 'silent', writes, lacksOwnWrites };
     }
     const account = accountOf(history, args, result, isWrite ? changes[0]?.account : undefined);
@@ -65,7 +80,7 @@ export function createBalanceDecoder(history: History, streams: string[]): Resul
     // A write's result includes the write itself. Remove it to get the state that it was applied to.
     const own = isWrite ? changes.find((change) => change.account === account)?.change : undefined;
     const possible = firstAbove(all.rows, end[operation]) - (own === undefined ? 0 : 1);
-    const shortfall = accounts[account] + all.sums[possible] - (balance - (own ?? 0));
+    const shortfall = subtractExact(sumExact([accounts[account], all.sums[possible], own ?? 0]), balance);
     const missing = solve(all.changes, possible, shortfall);
     const lacksOwnWrites = !isWrite && session === all.session && shortfall !== 0;
     return {
@@ -113,7 +128,7 @@ function indexWritesByAccount(history: History, streams: string[]): Map<string, 
       if (all.session !== session || !isClear) unclear.add(all);
       all.rows.push(row);
       all.changes.push(change);
-      all.sums.push(all.sums.at(-1)! + change);
+      all.sums.push(addExact(all.sums.at(-1)!, change));
     }
   }
   // A write that names no account may have gone to any of them, so no account gets a stream.
@@ -123,12 +138,18 @@ function indexWritesByAccount(history: History, streams: string[]): Map<string, 
 }
 
 /** Returns the accounts that an operation changes and the signed amounts. 0 means that the amount is unknown. */
-function changesIn(history: History, args: Fields): { account: string; change: number }[] {
+function changesIn(history: History, args: Fields): { account: string; change: ExactNumber }[] {
   const terms = parseTransferTerms(history, args);
   if (terms === undefined || args.change === 0) return [];
   const { account, to, amount, change } = terms;
-  const changes = [{ account, change: change || 0 }];
-  return to === '' ? changes : [...changes, { account: to, change: amount || 0 }];
+  // The terms have the nearest doubles.
+  const size = absExact(toExactNumber(args.amount ?? args.change));
+  const toExact = (term = 0): ExactNumber => {
+    if (term === 0 || Math.abs(term) !== Number(size)) return term || 0;
+    return term < 0 ? negateExact(size) : size;
+  };
+  const changes = [{ account, change: toExact(change) }];
+  return to === '' ? changes : [...changes, { account: to, change: toExact(amount) }];
 }
 
 /**
@@ -151,11 +172,15 @@ const MAX_CHANGES = 4096;
  * indices. It returns undefined if there is no such subset, more than one, or too many to try. This is the subset-sum
  * problem; the search prunes a branch when the remaining changes cannot make up the difference.
  */
-function createSubsetSolver(): (changes: readonly number[], count: number, shortfall: number) => number[] | undefined {
+function createSubsetSolver() {
   let budget = MAX_SEARCH_STEPS;
-  return (changes, count, shortfall) => {
+  const inUnits = new Map<readonly ExactNumber[], ReturnType<typeof countInUnits>>();
+  return (amounts: readonly ExactNumber[], count: number, shortfall: ExactNumber): number[] | undefined => {
     budget -= count;
-    if (budget < 0 || count > MAX_CHANGES) return undefined;
+    if (budget < 0 || count > MAX_CHANGES || !isFiniteExact(shortfall)) return undefined;
+    const { unit, changes } = getOrCreate(inUnits, amounts, () => countInUnits(amounts.slice(0, MAX_CHANGES)));
+    const target = unit.count(shortfall);
+    if (changes === undefined || unit.times(target) !== shortfall) return undefined;
     // Bounds on the sum of any subset of the changes from index k on.
     const min = new Float64Array(count + 1);
     const max = new Float64Array(count + 1);
@@ -173,7 +198,14 @@ function createSubsetSolver(): (changes: readonly number[], count: number, short
       chosen.pop();
       search(k + 1, rest);
     }
-    search(0, shortfall);
+    search(0, Number(target));
     return budget >= 0 && found.length === 1 ? found[0] : undefined;
   };
+}
+
+/** Converts amounts to integers that doubles add without rounding. `changes` is undefined if they are too large for that. */
+function countInUnits(amounts: readonly ExactNumber[]): { unit: CommonUnit; changes: number[] | undefined } {
+  const unit = findCommonUnit(amounts);
+  const changes = amounts.map((amount) => (isFiniteExact(amount) ? Number(unit.count(amount)) : Infinity));
+  return { unit, changes: areSmallIntegers(changes) ? changes : undefined };
 }
