@@ -7,6 +7,7 @@ import type { LogSource } from '../../../../history/logs/source.js';
 import { setTransactions } from '../../../../history/transactions/from-history.js';
 import { TX_OUTCOME } from '../../../../history/transactions/model.js';
 import { createTokenTable, formatToken, type TokenTable, tokenText } from '../../../../history/transactions/tokens.js';
+import { parseExactNumber } from '../../../../support/exact-numbers.js';
 import {
   createEdnLexer,
   EDN_FORM,
@@ -141,10 +142,24 @@ function parseBalance(text: string): number {
 function bankBody({ kind }: ImportedEvents, row: number, map: Record<string, unknown>): Record<string, unknown> {
   const { f, value, error } = map;
   const errorField = error === undefined ? {} : { error };
-  if (f !== 'read') return { do: f, ...(value as object), ...errorField };
+  if (f !== 'read') {
+    const { amount } = Object(value);
+    return {
+      do: f,
+      ...(value as object),
+      ...(typeof amount === 'string' && { amount: parseAmount(amount) }),
+      ...errorField,
+    };
+  }
   if (kind[row] !== TX_OUTCOME.ok + 1) return { do: f, ...errorField };
   const balances = Object.entries(value as object).map(([account, balance]) => [account, balanceOf(balance)]);
   return { do: f, balances: Object.fromEntries(balances) };
+}
+
+/** `ednMapToObject` leaves a number such as 0.5 or 5M as text, and the checks would ignore its transfer. */
+function parseAmount(text: string): unknown {
+  const [, digits] = /^(-?\d+(?:\.\d+)?)M?$/.exec(String(canonicalEdnNumber(text))) ?? [];
+  return digits === undefined ? text : parseExactNumber(digits);
 }
 
 function balanceOf(balance: unknown): unknown {

@@ -1,12 +1,20 @@
 import type { History } from '../../../../history/history.js';
+import {
+  addExact,
+  type ExactNumber,
+  isExactNumber,
+  isNegative,
+  minExact,
+  subtractExact,
+} from '../../../../support/exact-numbers.js';
 import type { ReplayableLog, ReplayableOperation } from './replay.js';
 
 /** An account whose initial balance is not known until its first read. */
 interface PlainAccount {
-  initial?: number;
+  initial?: ExactNumber;
   /** The sum of the transfers so far, and its lowest value. */
-  change: number;
-  lowestChange: number;
+  change: ExactNumber;
+  lowestChange: ExactNumber;
 }
 
 /** A Jepsen bank test: transfers that must be covered, and reads of balances. */
@@ -18,22 +26,23 @@ export function replayableBank(history: History): ReplayableLog {
     return accounts.get(String(name))!;
   }
   const wasNeverOverdrawn = ({ initial, lowestChange }: PlainAccount) =>
-    allowsOverdraft || initial === undefined || initial + lowestChange >= 0;
+    allowsOverdraft || initial === undefined || !isNegative(addExact(initial, lowestChange));
 
   function transfer({ from, to, amount }: Record<string, unknown>): boolean {
-    if (typeof amount !== 'number') return false;
+    if (!isExactNumber(amount)) return false;
     const source = accountOf(from);
-    source.change -= amount;
-    source.lowestChange = Math.min(source.lowestChange, source.change);
-    accountOf(to).change += amount;
+    source.change = subtractExact(source.change, amount);
+    source.lowestChange = minExact(source.lowestChange, source.change);
+    accountOf(to).change = addExact(accountOf(to).change, amount);
     return wasNeverOverdrawn(source);
   }
 
   function read({ balances }: Record<string, unknown>): boolean {
     return Object.entries(balances ?? {}).every(([name, balance]) => {
+      if (!isExactNumber(balance)) return false;
       const account = accountOf(name);
-      account.initial ??= balance - account.change;
-      return account.initial + account.change === balance && wasNeverOverdrawn(account);
+      account.initial ??= subtractExact(balance, account.change);
+      return addExact(account.initial, account.change) === balance && wasNeverOverdrawn(account);
     });
   }
 

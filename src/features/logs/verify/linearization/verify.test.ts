@@ -35,6 +35,15 @@ test.each<[flags: string, operations: string[], wrongOrder: number[]]>([
   ['--model queue', ['enqueue 1', 'enqueue 2', 'dequeue 2'], [0, 1, 2]],
   ['--model multi-register', ['txn [[:w :a 1]]', 'txn [[:w :a 1] [:w :b 2]]', 'txn [[:r :a 1] [:r :b 2]]'], [0, 2, 1]],
   ['--model bank', ['read {0 1, 1 0}', 'transfer {:from 0, :to 1, :amount 1}', 'read {0 0, 1 1}'], [1, 0, 2]],
+  [
+    '--model bank',
+    [
+      'read {0 1, 1 0}',
+      ...['0.7', '0.2M', '0.1'].map((n) => `transfer {:from 0, :to 1, :amount ${n}}`),
+      'read {0 0, 1 1}',
+    ],
+    [1, 0, 2, 3, 4],
+  ],
 ])('check %s writes a certificate, and a wrong order is rejected', async (flags, operations, wrongOrder) => {
   writeConcurrentLog(operations);
   expect((await runCli(['check', LOG, ...flags.split(' '), '--certificate', PROOF])).code).toBe(0);
