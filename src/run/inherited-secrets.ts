@@ -3,8 +3,8 @@
  * same text also means something else, so such a secret is refused before the run.
  */
 
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { FAULT_KINDS } from '../history/fault-kinds.js';
 import type { Header } from '../history/header.js';
 import { listInheritedNames } from '../scenario/overrides.js';
@@ -28,7 +28,7 @@ export function protectInheritedSecrets(scenario: Scenario, header: Header): voi
     for (const value of findVariableSecrets(name, text)) {
       // In postgres://app:app@host, the password is public as the user's name.
       if (SWITCH.test(value) || !LOOKS_ORDINARY.test(value) || text.includes(`//${value}:`)) continue;
-      const why = whyUnmaskable(value, header);
+      const why = whyUnmaskable(value, header, scenario.definition.checkerFiles);
       if (why !== undefined)
         throw new UserError(
           `the secret in ${name} cannot be masked in histories and reports, because ${why}. Give it a longer value with letters and digits, or remove ${name} from inheritEnv.`,
@@ -38,13 +38,17 @@ export function protectInheritedSecrets(scenario: Scenario, header: Header): voi
   }
 }
 
-function whyUnmaskable(value: string, header: Header): string | undefined {
+function whyUnmaskable(value: string, header: Header, checkerFiles: readonly string[] = []): string | undefined {
   if (value.length < MIN_LENGTH) return 'it is too short';
   if (/^[\d.-]+$/.test(value)) return 'it is a number';
   const schema = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'specs/history.schema.json'), 'utf8'));
   const vocabulary = JSON.stringify(
     [{ ...header, scenario: null }, schema, Object.keys(FAULT_KINDS), OTHER_WORDS],
-    (key, part) => (key === 'description' ? undefined : part),
+    // Some fields of events are named only in a description.
+    (key, part) => (key === 'description' && typeof part === 'string' ? part.match(/`[^`]+`/g) : part),
   );
-  return vocabulary.includes(value) ? 'it also occurs in the names that a history of this system uses' : undefined;
+  if (vocabulary.includes(value)) return 'it also occurs in the names that a history of this system uses';
+  // Rules read the masked history, where `role === 'admin'` would never hold.
+  const file = checkerFiles.find((one) => existsSync(one) && readFileSync(one, 'utf8').includes(value));
+  return file && `it also occurs in ${basename(file)}`;
 }

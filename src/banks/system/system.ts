@@ -38,6 +38,8 @@ export interface System<Config = Record<string, unknown>> {
   node?: { command: string[]; transport?: 'nats' | 'stdio'; inheritEnv?: string[] };
   /** The system's own checkers. Scenarios name them like built-in ones. */
   checkers?: readonly CustomChecker[];
+  /** @internal The absolute paths of the files that define `checkers`. */
+  checkerFiles?: readonly string[];
   /** The absolute path of the file that defines the system. Other processes load the system from it. */
   file?: string;
   /** The commands and proxies that every scenario of the system gets. By default, the commands run in the folder of `file`. */

@@ -32,6 +32,7 @@ export function compileChecks(
   base: System | undefined,
 ): Pick<SystemSpec, 'checks' | 'checkOptions' | 'optionalChecks' | 'promises' | 'definedAt'> & {
   checkers: CustomChecker[];
+  checkerFiles: string[];
   listed: string[];
 } {
   const { checks = ['default'] } = document;
@@ -40,6 +41,7 @@ export function compileChecks(
   const listed = new Map<string, ListedChecker>();
   const checkOptions = { ...(base?.spec ?? ledger)?.checkOptions };
   const checkers: CustomChecker[] = [];
+  const checkerFiles: string[] = [];
   const definedAt = { ...system.spec.definedAt };
   const optionalChecks: string[] = [];
   for (const [i, check] of checks.entries()) {
@@ -56,7 +58,9 @@ export function compileChecks(
     listed.set(checker.name, checker);
     definedAt[`checks.${checker.name}`] = source.locate(path);
     if (entry?.optional) optionalChecks.push(checker.name);
-    if (isOwn) checkers.push(checker);
+    if (!isOwn) continue;
+    checkers.push(checker);
+    checkerFiles.push(entry === undefined ? resolve(source.file) : resolve(dirname(source.file), entry.name));
   }
 
   function findBuiltIn({ name, options }: { name: string; options: Options }, path: FieldPath): Checker | undefined {
@@ -113,6 +117,7 @@ export function compileChecks(
     definedAt,
     promises: [...(base?.spec.promises ?? []), ...promises],
     checkers,
+    checkerFiles,
     listed: [...listed.keys()],
   };
 }

@@ -45,7 +45,7 @@ export function compileSystem(
   linkSections(source, document, spec, Object.keys(operations));
   validateFieldRenames(source, document, spec);
   renameRequiredFields(document, spec);
-  const { checkers, listed, ...checks } = compileChecks(source, document, { spec, operations }, base);
+  const { checkers, checkerFiles, listed, ...checks } = compileChecks(source, document, { spec, operations }, base);
   validateRenames(source, definitions, { ...checks, hasOwnCheckers: checkers.length > 0 });
 
   declareReadOnly(spec, operations, definitions, checks.checks);
@@ -89,6 +89,7 @@ export function compileSystem(
     operations,
     defaultMix,
     checkers,
+    checkerFiles,
     ...(base?.isDefaultCheck && {
       isDefaultCheck: (name, config) => listed.includes(name) || base.isDefaultCheck!(name, config),
     }),

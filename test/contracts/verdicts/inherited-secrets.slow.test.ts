@@ -38,6 +38,7 @@ test.each([
   ['123456', 'it is a number'],
   ['greet', 'it also occurs'],
   ['deliver', 'it also occurs'],
+  ['equal', 'it also occurs in rules'],
 ])('the password %s is refused', async (password, why) => {
   await expect(runProject(withPassword(password))).rejects.toThrow(
     new RegExp(`exited with 2: .*the secret in DB_PASSWORD cannot be masked .* because ${why}`),
