@@ -23,14 +23,10 @@ export function toSatisfy(
 ): { pass: boolean; message(): string } {
   const isNot = (this as { isNot?: boolean } | undefined)?.isNot === true;
   const call = `expect(received)${isNot ? '.not' : ''}.toSatisfy(${formatProperty(property)})`;
+  // A user may install this matcher with `expect.extend`, in place of one that takes a predicate.
   if (typeof property === 'function') {
     const pass = Boolean(property(received));
-    return {
-      pass,
-      message: () => `${call}
-
-Received: ${inspect(received)}`,
-    };
+    return { pass, message: () => `${call}\n\nReceived: ${inspect(received)}` };
   }
   const result = withTrimmedStack(toSatisfy, () => evaluate(received, property));
   // A test framework shows no message for a matcher that passes.

@@ -20,9 +20,12 @@ test('reads once if the nodes agree, although their untyped gossip never stops',
   expect(readFinally({})).toEqual({ sizes: [6, 6, 6], rounds: 1, violated: [] });
 });
 
-test.each([600, 8000, 30_000, 1e6])('repeats the reads until nodes that gossip every %i ms have converged', (everyMs) => {
-  expect(readFinally({ everyMs })).toMatchObject({ sizes: [6, 6, 6], violated: [] });
-});
+test.each([600, 8000, 30_000, 1e6])(
+  'repeats the reads until nodes that gossip every %i ms have converged',
+  (everyMs) => {
+    expect(readFinally({ everyMs })).toMatchObject({ sizes: [6, 6, 6], violated: [] });
+  },
+);
 
 test('gives up on nodes that never converge', () => {
   expect(readFinally({ everyMs: 1e9 }).sizes).toEqual([2, 2, 2]);
