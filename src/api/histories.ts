@@ -5,6 +5,7 @@ import type { History } from '../history/history.js';
 import { HistoryError } from '../history/io/errors.js';
 import { LOG_FORMATS, readLog } from '../history/logs/read-log.js';
 import { createLogSource } from '../history/logs/source.js';
+import { replaceLargeInteger } from '../support/exact-numbers.js';
 import { describeArgument, validateOptions } from './arguments.js';
 import { withTrimmedStack } from './trim-stack.js';
 
@@ -115,14 +116,14 @@ export function importOperations(operations: Iterable<Operation>, settings: LogS
 }
 
 /** Returns a JSON replacer that throws for values that `JSON.stringify` would silently drop or change. */
-function rejectNonJson(number: number): (this: unknown, key: string, value: unknown) => unknown {
-  return (key, value) => {
+function rejectNonJson(number: number): typeof replaceLargeInteger {
+  return function (key, value) {
     const isUnrepresentable =
       (typeof value === 'number' && !Number.isFinite(value)) ||
       ['function', 'symbol'].includes(typeof value) ||
       value instanceof Map ||
       value instanceof Set;
-    if (!isUnrepresentable) return value;
+    if (!isUnrepresentable) return replaceLargeInteger.call(this, key, value);
     const what = typeof value === 'object' ? 'a Map or a Set' : String(value);
     throw new UsageError(
       `historyOf: operation ${number}: ${key} is ${what}; expected a number, string, array or plain object.`,

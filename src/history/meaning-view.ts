@@ -1,4 +1,5 @@
 import { getOrCreate } from '../support/collections.js';
+import { stringifyExactJson } from '../support/exact-numbers.js';
 import type { SystemSpec } from './header.js';
 import type { History, Kind } from './history.js';
 import { createTextFieldReader } from './json/text-field.js';
@@ -314,7 +315,7 @@ function assembleView(
     );
   }
   const body = (row: number) => (isTranslated(row) ? translate(row, recorded.body(row)) : recorded.body(row));
-  const bodyText = (row: number) => (isTranslated(row) ? JSON.stringify(body(row)) : recorded.bodyText(row));
+  const bodyText = (row: number) => (isTranslated(row) ? stringifyExactJson(body(row)) : recorded.bodyText(row));
   // A scanner asks for the bytes, the start and the length of one event in a row.
   let last = { row: -1, bytes: Buffer.alloc(0) };
   const bytesOf = (row: number) => {

@@ -10,6 +10,7 @@ import type { ScenarioRegistries } from '../scenario/registries.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { ScenarioError } from '../scenario/scenario-error.js';
 import { listPlannedRows, planOf, SECTIONS, withPlan } from '../scenario/section.js';
+import { stringifyExactJson } from '../support/exact-numbers.js';
 import { fileOfScenarioPath } from '../support/scenario-path.js';
 import { openSystemFile, systemReference } from './open-system.js';
 
@@ -62,7 +63,7 @@ function openNamedSystem(scenarioFile: string, name: string): System {
  */
 export function parseRecordedScenario(history: Pick<History, 'header'>, file: string, system?: System): Scenario {
   const scenario = parseScenario(
-    JSON.stringify(toStoredScenario(history.header)),
+    stringifyExactJson(toStoredScenario(history.header)),
     `the scenario in ${file}`,
     RECORDED_SCENARIO_CONTEXT,
     system,

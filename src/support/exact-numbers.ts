@@ -121,6 +121,27 @@ export function reviveExactNumber(_key: string, value: unknown, context?: { sour
   return typeof value === 'number' ? parseExactNumber(context!.source!) : value;
 }
 
+/** The `toJSON` that exact-json.ts gives to bigints. */
+export function bigIntToJson(this: bigint): unknown {
+  return toRawJson(String(this));
+}
+
+/**
+ * Like `JSON.stringify`, for a value that is sent or recorded. Users' code often gives bigints a `toJSON` that returns strings, and
+ * that must not change a large integer which only passes through. A small bigint comes from that code, so its `toJSON` applies.
+ */
+export function stringifyExactJson(value: unknown): string {
+  return Object(BigInt.prototype).toJSON === bigIntToJson
+    ? JSON.stringify(value)
+    : JSON.stringify(value, replaceLargeInteger);
+}
+
+/** A replacer for `JSON.stringify`, which has called `toJSON` by then. */
+export function replaceLargeInteger(this: Record<string, unknown>, key: string, value: unknown): unknown {
+  const original = this[key];
+  return typeof original === 'bigint' && !Number.isSafeInteger(Number(original)) ? toRawJson(String(original)) : value;
+}
+
 /** Like `Number`, but rounds neither a number nor the text of one. */
 export function toExactNumber(value: unknown): ExactNumber {
   if (isExactNumber(value)) return value;

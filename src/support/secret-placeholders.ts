@@ -9,7 +9,7 @@
  */
 
 import { getOrCreate } from './collections.js';
-import { reviveExactNumber } from './exact-numbers.js';
+import { reviveExactNumber, stringifyExactJson } from './exact-numbers.js';
 import { currentMasker, listSecrets, quoteForRegExp, type Secret, WORD_OR_NUMBER } from './redact.js';
 
 export const PLACEHOLDER_START = '<masked ';
@@ -160,7 +160,7 @@ function findSpelling(whole: string, { text, label, before, after }: Spelling) {
 
 /** Returns a document, such as a scenario, with placeholders in its strings. */
 export function withPlaceholders<Value>(document: Value): Value {
-  const lines = Buffer.from(JSON.stringify(document));
+  const lines = Buffer.from(stringifyExactJson(document));
   const masked = createPlaceholderWriter().maskJson(lines);
   return masked.equals(lines) ? document : JSON.parse(masked.toString(), reviveExactNumber);
 }

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
+import { stringifyExactJson } from '../../support/exact-numbers.js';
 import { openReplacement, type Replacement } from '../../support/replace-file.js';
 import type { Header } from '../header.js';
 import { formatCheckpointPrefix, formatCrcSuffix } from './checkpoint.js';
@@ -27,7 +28,7 @@ function copyWithHeader(path: string, header: Header, sink: Replacement): void {
   let isFirst = true;
   for (const block of readBlocks(path)) {
     const lines = isFirst
-      ? Buffer.concat([Buffer.from(JSON.stringify(header)), block.lines.subarray(block.lines.indexOf(10))])
+      ? Buffer.concat([Buffer.from(stringifyExactJson(header)), block.lines.subarray(block.lines.indexOf(10))])
       : block.lines;
     isFirst = false;
     const { checkpoint: number, events, settled } = JSON.parse(block.checkpoint);

@@ -1,5 +1,6 @@
 import { parseExactNumber } from '../../support/exact-numbers.js';
 import { canonicalJson, parseExactJson } from './exact-json.js';
+import { createLazyJson, lazyJsonText } from './lazy-json.js';
 
 test.each([
   '9007199254740991',
@@ -28,6 +29,21 @@ test.each([
   ['{"$integer":"9007199254740993"}', 9007199254740993n],
 ])('%s has one form', (text, value) => {
   expect(parseExactJson(text)).toBe(value);
+});
+
+test.each([String, Number])("a large integer keeps its digits if the user's toJSON is %p", (convert) => {
+  const prototype = Object(BigInt.prototype);
+  const { toJSON } = prototype;
+  prototype.toJSON = function () {
+    return convert(this);
+  };
+  try {
+    const text = '{"ids":[9007199254740993],"time":1700000000.123456789}';
+    const value = parseExactJson(text);
+    expect([lazyJsonText(createLazyJson(value)), canonicalJson(value)]).toEqual([text, text]);
+  } finally {
+    prototype.toJSON = toJSON;
+  }
 });
 
 test('the order of keys does not matter', () => {

@@ -3,15 +3,12 @@
  * the forms of exact-numbers.ts. `JSON.stringify` writes them back, in our code and in users' rules alike, because this module
  * gives bigints a `toJSON`. A node must not see that, so neither the node library nor a link may import this module.
  */
-import { isJsonContainer, parseExactNumber, reviveExactNumber, toRawJson } from '../../support/exact-numbers.js';
+import { bigIntToJson, isJsonContainer, parseExactNumber, reviveExactNumber } from '../../support/exact-numbers.js';
 
 /** Lets the `JSON.stringify` of a realm write a bigint as a number, where it would throw. */
 export function enableBigIntJson({ prototype }: BigIntConstructor): void {
   if ('toJSON' in prototype) return;
-  function toJSON(this: bigint): unknown {
-    return toRawJson(String(this));
-  }
-  Object.defineProperty(prototype, 'toJSON', { value: toJSON, writable: true, configurable: true });
+  Object.defineProperty(prototype, 'toJSON', { value: bigIntToJson, writable: true, configurable: true });
 }
 
 enableBigIntJson(BigInt);
@@ -43,6 +40,7 @@ export function mapJsonValues(value: unknown, change: (part: unknown) => unknown
 
 /** Serializes a value with sorted keys. Equal values have equal texts. */
 export function canonicalJson(value: unknown): string {
+  if (typeof value === 'bigint') return String(value);
   if (!isJsonContainer(value)) return JSON.stringify(value) ?? 'null';
   if (Array.isArray(value)) return `[${value.map(canonicalJson).join(',')}]`;
   const fields = value as Record<string, unknown>;

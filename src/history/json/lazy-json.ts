@@ -1,3 +1,5 @@
+import { stringifyExactJson } from '../../support/exact-numbers.js';
+
 /**
  * An immutable JSON object from an in-process program. It is serialized only when its text is needed, and code in the
  * same process can read its fields without parsing.
@@ -20,7 +22,7 @@ export function createLazyJson(fields: Fields): LazyJson {
   copiedSize = 0;
   const copy = copyObject(fields, 1);
   return copy === undefined
-    ? serializeToLazyJson(fields)
+    ? { text: stringifyExactJson(fields), fields: undefined, estimatedSize: -1 }
     : { text: undefined, fields: copy, estimatedSize: copiedSize };
 }
 

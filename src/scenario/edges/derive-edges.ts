@@ -11,6 +11,7 @@ import { isOfNodeProtocol, requirementsOf } from '../../banks/system/requirement
 import type { EdgeSetup, System } from '../../banks/system/system.js';
 import { parseExactJson } from '../../history/json/exact-json.js';
 import { REVISION } from '../../history/revision.js';
+import { stringifyExactJson } from '../../support/exact-numbers.js';
 import {
   createEdgeBasis,
   drawCall,
@@ -84,7 +85,7 @@ export function deriveEdgeScenarios(system: System, options: EdgeOptions = {}): 
       name: `${requirements[0]?.level === 'should' ? 'should' : 'reference'}-edge-${name}`,
       comment,
       // This drops the keys that are undefined.
-      document: parseExactJson(JSON.stringify(document)),
+      document: parseExactJson(stringifyExactJson(document)),
     };
   });
 }

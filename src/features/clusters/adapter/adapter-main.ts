@@ -8,6 +8,7 @@ import type { Message } from '../../../hosts/node-api/message.js';
 import { MAX_DEPTH, MAX_PAYLOAD, scanPayload } from '../../../run/relay/payload.js';
 import { assertOrThrow, locateFailedAssertion } from '../../../support/assertion-errors.js';
 import { getOrCreate } from '../../../support/collections.js';
+import { stringifyExactJson } from '../../../support/exact-numbers.js';
 import { importModuleFile } from '../../../support/typescript/user-modules.js';
 import { createRequestSessions } from '../requests/sessions.js';
 import {
@@ -173,7 +174,7 @@ async function serveRequest(adapter: Adapter, { src, dest, body: { msg_id, ...re
   const reply = request.type === 'init' ? { type: 'init_ok' } : await handle(src, request);
   if (reply?.type === 'error' && 'text' in reply) reviewError(String(reply.text));
   if (reply === undefined) return;
-  const line = JSON.stringify({ src: dest, dest: src, body: { ...reply, in_reply_to: msg_id } });
+  const line = stringifyExactJson({ src: dest, dest: src, body: { ...reply, in_reply_to: msg_id } });
   const excess = describeExcess(Buffer.from(line));
   if (excess === undefined) writeLine(`${line}\n`);
   else notify({ adapter: 'limit', type: request.type, text: excess });

@@ -15,6 +15,7 @@ import { parseExactJson } from '../../../history/json/exact-json.js';
 import { isUpdate } from '../../../history/updates.js';
 import { isUsersFile, listStackFrames } from '../../../support/assertion-errors.js';
 import { addIfAbsent } from '../../../support/collections.js';
+import { stringifyExactJson } from '../../../support/exact-numbers.js';
 import { truncateText } from '../../../support/format-text.js';
 import type { AdapterNotice } from './api/adapter-protocol.js';
 import type { Cluster, Member } from './api/members.js';
@@ -289,7 +290,7 @@ function toReply(
   );
   if (missing !== undefined) throw invalid(`an object with the field "${missing}"`);
   try {
-    return parseExactJson(JSON.stringify({ ...fields, text, type: `${type}_ok` }));
+    return parseExactJson(stringifyExactJson({ ...fields, text, type: `${type}_ok` }));
   } catch {
     throw invalid('only JSON values');
   }

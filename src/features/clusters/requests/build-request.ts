@@ -2,7 +2,7 @@ import { unescape as decodePercents } from 'node:querystring';
 import { GIVEN_CLIENT, USER_ARGUMENT } from '../../../history/event.js';
 import { describeReachedPaths, followReference, sourceOfReference } from '../../../history/references.js';
 import { toCheckFields } from '../../../history/rename.js';
-import { isJsonContainer } from '../../../support/exact-numbers.js';
+import { isJsonContainer, stringifyExactJson } from '../../../support/exact-numbers.js';
 import { type AdapterRequest, UnsentRequestError } from '../adapter/adapter.js';
 import {
   type DeclaredRequest,
@@ -168,7 +168,7 @@ const buildNats: Builder = ({ target: subject, envelope }, lookUp, headers, data
   const target = fillAddress(subject, lookUp, encodeSubjectToken);
   // NestJS takes a message without an ID for an event. The inbox already identifies the request.
   const message = envelope === 'nestjs' ? { pattern: target, data, id: '1' } : data;
-  return { target, headers, payload: JSON.stringify(message) };
+  return { target, headers, payload: stringifyExactJson(message) };
 };
 
 const buildHttp: Builder = (declared, lookUp, declaredHeaders, body) => {
@@ -193,7 +193,7 @@ const FORM_TYPE = 'application/x-www-form-urlencoded';
 
 function formatPayload(body: unknown, contentType: string): string {
   if (contentType.startsWith(FORM_TYPE) && typeof body === 'object') return listFormPairs(body).join('&');
-  return isJsonType(contentType) ? JSON.stringify(body) : formatRequestValue(body);
+  return isJsonType(contentType) ? stringifyExactJson(body) : formatRequestValue(body);
 }
 
 /** A list of plain values repeats its name, and a nested value is named as in `user[name]`. */

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
+import { stringifyExactJson } from '../../../support/exact-numbers.js';
 import { createPlaceholderWriter } from '../../../support/secret-placeholders.js';
 import type { CreateRecorder, Recorder } from '../../recorder.js';
 import { BYTES_PER_CHECKPOINT, EVENTS_PER_CHECKPOINT, formatCheckpointPrefix, formatCrcSuffix } from '../checkpoint.js';
@@ -54,7 +55,7 @@ export const createRecorder: CreateRecorder = (header, sink, now) => {
     blockBytes = 0;
   }
 
-  lines.text(`${JSON.stringify(header)}\n`);
+  lines.text(`${stringifyExactJson(header)}\n`);
 
   const recorder: Mutable<Recorder> = {
     count: 0,

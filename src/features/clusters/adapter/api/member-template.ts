@@ -1,3 +1,4 @@
+import { stringifyExactJson } from '../../../../support/exact-numbers.js';
 import { UserError } from '../../../../support/user-error.js';
 import { findClosingBrace } from '../../definition/env-file.js';
 import { type Cluster, type GroupLogin, type Member, TLS_FILES } from './members.js';
@@ -135,7 +136,7 @@ function valuesOf({
   ]);
   const settings = Object.entries(cluster.config).map(([key, value]) => [
     `config.${key}`,
-    typeof value === 'string' ? value : JSON.stringify(value),
+    typeof value === 'string' ? value : stringifyExactJson(value),
   ]);
   return {
     name,

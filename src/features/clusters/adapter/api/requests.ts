@@ -1,3 +1,5 @@
+import { stringifyExactJson } from '../../../../support/exact-numbers.js';
+
 /** An operation with `http` or `nats`, as the loader hands it to the adapter. Its texts may have placeholders. */
 export interface DeclaredRequest {
   /** Absent for a request on NATS. */
@@ -98,4 +100,4 @@ export function fillRequestBody(
 }
 
 export const formatRequestValue = (value: unknown): string =>
-  typeof value === 'string' ? value : JSON.stringify(value);
+  typeof value === 'string' ? value : stringifyExactJson(value);
