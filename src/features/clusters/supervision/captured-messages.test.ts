@@ -44,7 +44,7 @@ test.each<[string, string, RegExp, string[]]>([
   ['a message that is handled twice', `${CHAIN}, n3 gets x, n2 handles x`, /^fail duplicate/, ['id']],
   ['a redelivery that is not tolerated', `${CHAIN}, n2 gets x, n2 handles x`, /^unknown .*message twice/, ['id']],
   ['a message that never arrives', `${CHAIN}, n2 sends z, n3 handles y, n3 handles z`, /^pass$/, ['id']],
-  ['a message that is skipped', `${CHAIN}, n3 gets x, n3 handles y`, /^unknown .*but never a.\* x/, ['id']],
+  ['a message that is skipped', `${CHAIN}, n3 gets x, n3 handles y`, /^fail causal/, ['id']],
   [
     'IDs of 64 bits',
     `n1 sends ${BIG}2, n1 sends ${BIG}3, n2 handles ${BIG}3, n2 handles ${BIG}2`,
@@ -55,7 +55,7 @@ test.each<[string, string, RegExp, string[]]>([
   ['a misspelled ID', CHAIN, /^unknown .*field or header "key"/, ['key']],
   ['an ID that is not unique', PAIR, /^unknown two different messages/, ['id']],
   ['the subject as a part of the ID', PAIR, /^pass$/, ['id', 'subject']],
-  ['a silent subscriber', `${PAIR}, n3 gets x`, /^pass n3 received messages, but never/, ['id', 'subject']],
+  ['a silent subscriber', `${PAIR}, n3 gets x`, /^unknown n3 received messages, but never/, ['id', 'subject']],
 ])('messages from the traffic: %s', (_, script, expected, id) => {
   expect(check(script, id)).toMatch(expected);
 });
