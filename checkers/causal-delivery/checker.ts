@@ -25,8 +25,8 @@ import { checkUnsentMessages } from './unsent.js';
 
 /**
  * Checks the order in which messages are delivered to the application: FIFO, causal or total order (Birman and Joseph
- * 1987; Schiper, Eggli and Sandoz 1989). A node must also not skip a message that was sent to it, or
- * deliver one that nobody sent.
+ * 1987; Schiper, Eggli and Sandoz 1989). A node must also not skip a message that was sent to it, or deliver one
+ * that no node has sent.
  */
 export const causalDelivery: Checker = {
   name: 'causal-delivery',

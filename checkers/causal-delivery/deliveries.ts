@@ -5,7 +5,7 @@ import { createFieldScanner, skipJsonValue, sliceText } from '../../src/history/
 import { readNamedField } from '../../src/history/rename.js';
 import { consumptionOf } from '../analysis/consumption.js';
 import { rowsOfKind } from '../analysis/event-index.js';
-import { formatIncarnation } from '../analysis/incarnations.js';
+import { formatIncarnation, nodeAt } from '../analysis/incarnations.js';
 import type { FindingsBuilder } from '../core/findings.js';
 
 /** The first delivery of each message to each node's application, in history order. */
@@ -83,8 +83,8 @@ function addReported(
         'bad-evidence',
         `the delivery in event ${row} lacks a field of its ID (${id.join(', ')})`,
       );
-    // A node may deliver its own message before sending it. That is not a delivery of an unknown message.
-    else if (message === undefined || history.process[message] !== history.process[row]) unsent.push(row);
+    // A node may deliver its own message before sending it, and may even restart in between.
+    else if (message === undefined || nodeAt(history, message) !== nodeAt(history, row)) unsent.push(row);
   }
   return unsent;
 }

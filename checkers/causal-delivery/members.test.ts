@@ -6,6 +6,7 @@ import { causalDelivery } from './checker.js';
 
 const DELIVERY = { order: 'causal' as const, messages: ['write'], deliver: 'deliver', id: ['text'] };
 const REPORTED = { delivery: DELIVERY };
+const FIFO = { delivery: { ...DELIVERY, order: 'fifo' as const } };
 const CAPTURED = { delivery: { ...DELIVERY, subjects: ['write'] } };
 const SIMULATED = { host: 'sim' } as const;
 
@@ -59,6 +60,11 @@ const skippingOnSubject = (...more: MemberReport[]): MemberReport[] =>
     }),
     more,
   );
+const GAP = [
+  ...['m1', 'm2', 'm3'].map((text) => sends(2, 'n1', text, undefined, 'n2')),
+  delivers(9, 'n2', 'm1'),
+  delivers(9, 'n2', 'm3'),
+];
 const RECEIPT = captured(5, 'n3', 'recv', 'm1');
 const faultAt = (ms: number): MemberReport => [ms, '', 'raw', { v: 'fault', k: 'begin', fault: 1 }];
 
@@ -130,6 +136,31 @@ testMemberCases(causalDelivery, 'members', [
   ['a skipped message to that member fails', skipping('n3'), /^fail causal$/, REPORTED],
   ['a message to another member is not skipped', skipping('n2'), /^pass$/, REPORTED],
   ['a restarted member may have delivered it before', skipping(undefined, "n3'"), /^pass$/, REPORTED],
+  [
+    'or may get it from a snapshot, until its first delivery',
+    [sends(0, "n3'", 'm0', undefined, 'n1'), ...skipping('n3', "n3'")],
+    /^pass$/,
+    REPORTED,
+  ],
+  [
+    'a member may deliver its own message, restart, and only then send it',
+    [
+      delivers(0, 'n1', 'm0'),
+      sends(1, "n1'", 'm0'),
+      sends(2, "n1'", 'm1'),
+      delivers(3, 'n2', 'm0'),
+      delivers(4, 'n2', 'm1'),
+    ],
+    /^pass$/,
+    REPORTED,
+  ],
+  ['a FIFO channel must not skip a message', GAP, /^fail fifo$/, FIFO],
+  [
+    'unless a fault may have dropped it',
+    inTimeOrder(GAP, [faultAt(1)]),
+    /^unknown n2 .* A fault may have lost it/,
+    FIFO,
+  ],
   ['a sender need not deliver its own message', skipping(undefined, 'n1'), /^pass$/, REPORTED],
   ['a message on which nothing depends may be missing', skipping().toSpliced(1, 1), /^pass$/, REPORTED],
   ['a fault does not excuse a reported message', inTimeOrder(skipping(), [faultAt(1)]), /^unknown n3/, REPORTED],

@@ -36,10 +36,13 @@ export function checkSkippedMessages(
   // Without delivery events, whatever arrives is delivered.
   if (!deliveries.byEvents) return;
   const { history } = findings;
-  for (const { message, process, addressed, arrived } of listOmissions(history, deliveries)) {
+  const findDrop = createCopyFinder(history, deliveries, 'drop');
+  for (const omission of listOmissions(history, deliveries)) {
+    const { message, process, arrived } = omission;
     const k = findSuccessor(process, message);
     // A FIFO channel may lose messages.
-    if (k < 0 || (order === 'fifo' && arrived < 0 && wasDropped(history, deliveries, message, process))) continue;
+    const isLossAllowed = order === 'fifo' && arrived < 0;
+    if (k < 0 || (isLossAllowed && findDrop(message, process) >= 0)) continue;
     const successor = deliveries.sent[k];
     const isSameSender = history.process[message] === history.process[successor];
     const rule = order === 'total' ? 'total' : isSameSender ? 'fifo' : 'causal';
@@ -48,7 +51,7 @@ export function checkSkippedMessages(
     const observed = `${receiver} delivered ${delivered}, but never ${skipped}, ${RELATIONS[rule]}`;
     const mayBeLost = arrived < 0 || mayBeUnread(history, message, deliveries.at[k]);
     const untolerated = mayBeLost ? findUntoleratedFault(history) : undefined;
-    const doubt = findDoubt(history, message, addressed, deliveries.at[k]);
+    const doubt = findDoubt(history, omission, deliveries.at[k], isLossAllowed);
     if (untolerated !== undefined) findings.unjudged(rule, 'precondition', untolerated.why);
     else if (doubt !== undefined)
       findings.unjudged(rule, 'ambiguous', `${observed} (event ${deliveries.at[k]}). ${doubt}`);
@@ -75,38 +78,55 @@ const RELATIONS = {
 /** A member's connection that breaks takes unread messages with it. */
 function mayBeUnread(history: History, message: number, row: number): boolean {
   const isCaptured = memberEvidenceOf(history)?.events.get(message)?.isCaptured === true;
-  return isCaptured && rowsOfKind(history, 'fault', 'begin')[0] < row;
+  return isCaptured && hasFaultBefore(history, row);
 }
 
-function findDoubt(history: History, message: number, addressed: number, delivery: number): string | undefined {
+function hasFaultBefore(history: History, row: number): boolean {
+  return rowsOfKind(history, 'fault', 'begin')[0] < row;
+}
+
+function findDoubt(
+  history: History,
+  { message, addressed }: Omission,
+  delivery: number,
+  isLossAllowed: boolean,
+): string | undefined {
   if (addressed < 0) return 'If that was not sent to every member, name its receiver in "to"';
   if (isPrintedEvent(history, delivery)) return 'The member skipped it, or the pattern missed its line';
-  return mayBeUnread(history, message, delivery) ? 'A fault may have lost it on the connection' : undefined;
+  // The history does not record which messages between members the network drops.
+  const mayBeDropped = isLossAllowed && memberEvidenceOf(history) !== undefined && hasFaultBefore(history, delivery);
+  return mayBeDropped || mayBeUnread(history, message, delivery)
+    ? 'A fault may have lost it on the connection'
+    : undefined;
 }
 
-function wasDropped(history: History, { messageOf }: ApplicationDeliveries, message: number, process: number): boolean {
-  const isCopy = (row: number) => history.process[row] === process && messageOf[history.ref[row]] === message;
-  return rowsOfKind(history, 'relay', 'drop').some(isCopy);
+/** Returns a function that finds the first arrival, or the first drop, of a copy of a message to a process. It returns -1 for none. */
+function createCopyFinder(history: History, { messageOf }: ApplicationDeliveries, kind: 'deliver' | 'drop') {
+  const keyOf = (message: number, process: number) => message * history.processes.length + process;
+  const first = new Map<number, number>();
+  for (const row of rowsOfKind(history, 'relay', kind)) {
+    const message = messageOf[history.ref[row]];
+    if (message >= 0 && history.process[row] >= 0) getOrCreate(first, keyOf(message, history.process[row]), () => row);
+  }
+  return (message: number, process: number): number => first.get(keyOf(message, process)) ?? -1;
 }
 
-function* listOmissions(history: History, { messageOf, at, last, before }: ApplicationDeliveries): Iterable<Omission> {
-  const { process, processes, participants, to, ref } = history;
+function* listOmissions(history: History, deliveries: ApplicationDeliveries): Iterable<Omission> {
+  const { messageOf, at, last, before } = deliveries;
+  const { process, processes, participants, to } = history;
   const events = memberEvidenceOf(history)?.events;
-  const receivers = [...new Set(Array.from(at, (row) => process[row]))];
-  // A restarted process may have an earlier message from its disk, or from a peer's snapshot.
-  const starts = new Map(receivers.map((p) => [p, processes[p].life === 1 ? -1 : process.indexOf(p)]));
+  // Until its first delivery, a restarted process may get messages from its disk, or from a peer's snapshot.
+  const starts = new Map<number, number>();
+  for (const row of at) getOrCreate(starts, process[row], () => (processes[process[row]].life === 1 ? -1 : row));
   const copies = new Map<number, number[]>();
   for (const row of rowsOfKind(history, 'relay', 'send'))
     if (messageOf[row] >= 0) getOrCreate(copies, messageOf[row], () => []).push(row);
-  const arrivals = new Map<number, number>();
-  for (const row of rowsOfKind(history, 'relay', 'deliver'))
-    if (messageOf[ref[row]] >= 0)
-      getOrCreate(arrivals, messageOf[ref[row]] * processes.length + process[row], () => row);
+  const findArrival = createCopyFinder(history, deliveries, 'deliver');
   for (const [message, sends] of copies) {
     const delivering: number[] = [];
     for (let k = last[message]; k >= 0; k = before[k]) delivering.push(process[at[k]]);
-    for (const p of receivers) {
-      if (p === process[message] || delivering.includes(p) || message < starts.get(p)!) continue;
+    for (const [p, start] of starts) {
+      if (p === process[message] || delivering.includes(p) || message < start) continue;
       // A node may route a message that is meant for one other node.
       if (delivering.length <= 1 && sends.some((row) => process[row] === p)) continue;
       // Only the broker knows who subscribes to a subject.
@@ -116,7 +136,7 @@ function* listOmissions(history: History, { messageOf, at, last, before }: Appli
         continue;
       }
       const addressed = sends.find((row) => participants[to[row]] === processes[p].participant) ?? -1;
-      const arrived = arrivals.get(message * processes.length + p) ?? -1;
+      const arrived = findArrival(message, p);
       if (addressed >= 0 || sends.some((row) => to[row] < 0)) yield { message, process: p, addressed, arrived };
     }
   }
