@@ -41,7 +41,7 @@ export const finalDisagreementsOf = oncePerHistory((history) => {
   const isUninterpreted = (i: number) => !isInterpreted(history, meaningAt(i));
   function stateOf(read: number): unknown {
     const state = comparableResultOf(history, read);
-    return isUninterpreted(read) ? state : (state.value ?? null);
+    return isUninterpreted(read) ? state : (state.messages ?? state.value ?? null);
   }
   // The check of a store lets each replica choose whether an update in doubt took effect. Only this one makes them agree.
   const isListed = header.checks.some(({ name }) => name === 'replica-agreement');

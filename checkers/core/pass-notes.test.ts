@@ -61,3 +61,33 @@ test('a node without order evidence cannot ignore the clock of a message that it
   expect(answerWith(10)).toBe('pass');
   expect(answerWith(2)).toMatch(/^unknown the clock of n2 .* only if it had not yet handled an earlier message/);
 });
+
+test.each(['value', 'messages'])(
+  'replicas are compared by the "%s" of reads that another check interprets',
+  (field) => {
+    const call = (node: string, args: object, result: object) => [
+      { v: 'client', k: 'invoke', node, body: JSON.stringify(args) },
+      { v: 'client', k: 'ok', node, body: JSON.stringify(result) },
+    ];
+    const checkWith = (elements: number[]) => {
+      const round = [
+        { v: 'run', k: 'settled' },
+        ...call('harness', { do: 'read', at: 'n1' }, { [field]: [1, 2] }),
+        ...call('harness', { do: 'read', at: 'n2' }, { [field]: elements }),
+      ];
+      return check(
+        'replica-agreement',
+        { observation: 'balance-only', open: true },
+        [...call('c1', { do: 'broadcast', message: 1, at: 'n1' }, {}), { v: 'run', k: 'healed' }, ...round, ...round],
+        {
+          checks: [
+            { name: 'set', options: {}, named: true },
+            { name: 'replica-agreement', options: {}, named: true },
+          ],
+          custom: { operations: ['broadcast', 'read'], checkers: [] },
+        },
+      );
+    };
+    expect([checkWith([2, 1]), checkWith([1])]).toEqual(['pass', 'fail']);
+  },
+);
