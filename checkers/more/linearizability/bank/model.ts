@@ -113,10 +113,7 @@ export function createBankModel(
       states.push(
         balances.with(indexOf(leg.account), {
           ...held,
-          max: minExact(
-            held.max,
-            isExactInteger(leg.needs) ? subtractExact(leg.needs, 1) : Math.floor(Number(leg.needs)),
-          ),
+          max: minExact(held.max, isExactInteger(leg.needs) ? subtractExact(leg.needs, 1) : leg.needs),
         }),
       );
     }
