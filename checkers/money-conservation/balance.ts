@@ -64,7 +64,10 @@ export function checkObservedBalance(bank: MoneyContext, observed: CheckedBalanc
     });
   if (isRight !== false) {
     if (isRight) bank.reportedKeys.delete(`balance ${node} ${account}`);
-    else {
+    else if ([balance, expected.balance, ...uncertain].some(Number.isNaN)) {
+      const why = `${node}'s balance (event ${row}) cannot be compared, because a balance or an amount is missing`;
+      bank.unjudged('balance', 'bad-evidence', why);
+    } else {
       const why = `too many transfers were in flight to determine which of them ${node}'s balance of ${balance} includes (event ${row})`;
       bank.unjudged('balance', 'ambiguous', why);
     }

@@ -83,7 +83,7 @@ export function formatLegs(
   const areOpposite =
     first.change === negateExact(second.change) || (Number.isNaN(first.change) && Number.isNaN(second.change));
   if (legs.length === 1 || (legs.length === 2 && areOpposite && second.needs === 0))
-    return `${amount} ${second.change || first.needs}, ${noun}${from} → ${to}`;
+    return `${amount} ${second.change === 0 ? first.needs : second.change}, ${noun}${from} → ${to}`;
   return formatChanges(legs, nameOf);
 }
 
