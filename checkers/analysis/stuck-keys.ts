@@ -1,5 +1,5 @@
 /**
- * Progress is judged for each key and each kind of update. A key is stuck if, after the faults, no such update of it takes effect any
+ * Progress is checked for each key and each kind of update. A key is stuck if, after the faults, no such update of it takes effect any
  * more, and they keep meeting a conflict although no other update of the key is running. It is also stuck if every node keeps turning
  * them away while other keys are served. src/run/drivers/troubled-keys.ts gathers the evidence in a calm phase.
  */

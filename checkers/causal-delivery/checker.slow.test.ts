@@ -145,8 +145,8 @@ test('reports a total order violation exactly when a node has a gap, or no permu
   expect(violated > 20 && violated < 380).toBe(true);
 });
 
-test('a delivery that no send explains is a violation, wherever it is added', () => {
-  fc.assert(
+test('a delivery that no send explains is a violation, wherever it is added', async () => {
+  await fc.assert(
     fc.property(script(12, 20), fc.nat(), fc.constantFrom(...NODES), (choices, position, node) => {
       const run = buildRun(choices);
       fc.pre(listDelivered(run).flat().length > 0);

@@ -238,7 +238,8 @@ function checkGuardedWork(state: State, row: number): void {
   const purpose = state.roles.get(type ?? history.kinds[history.kind[row]].k);
   if (purpose === undefined || isFencedEvent(history, row)) return;
   const participant = actorAt(history, row);
-  if (participant === UNKNOWN_MEMBER) return state.unjudged('outside', 'ambiguous', UNKNOWN_SERVER, 'unstated-assumption');
+  if (participant === UNKNOWN_MEMBER)
+    return state.unjudged('outside', 'ambiguous', UNKNOWN_SERVER, 'unstated-assumption');
   if (!state.reporting.has(participant)) return void state.silent.add(participant);
   const name = participant === nodeAt(history, row) ? formatIncarnation(history, process) : participant;
   // A user's operations have no tx. In a built-in system, a request without one could repeat any earlier transfer.

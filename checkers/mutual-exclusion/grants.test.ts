@@ -21,10 +21,10 @@ function listBrokenRules(tokens: readonly number[], delays: readonly number[]): 
   return [...new Set(mutualExclusion.check(history, {}).violations.map(({ rule }) => rule))];
 }
 
-test('the verdict on tokens depends on the order of their grants, and not on when the holders enter', () => {
+test('the verdict on tokens depends on the order of their grants, and not on when the holders enter', async () => {
   const delays = fc.array(fc.integer({ min: 1, max: 6000 }), { minLength: 3, maxLength: 3 });
   const ascending = fc.uniqueArray(fc.nat(99), { minLength: 3, maxLength: 3 }).map((all) => all.sort((a, b) => a - b));
-  fc.assert(
+  await fc.assert(
     fc.property(ascending, delays, ([a, b, c], late) => {
       expect(listBrokenRules([a, b, c], late)).toEqual([]);
       for (const wrong of [

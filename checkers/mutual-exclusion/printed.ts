@@ -94,7 +94,10 @@ export function isPrintedHandover(history: History, { first, second }: SectionOv
   return leave.notBefore - time[first.entered!] > MIN_WORK && leave.notBefore <= time[second.entered!];
 }
 
-export function noteInstantSections({ history, miss, warn }: FindingsBuilder, sections: readonly CriticalSection[]): void {
+export function noteInstantSections(
+  { history, miss, warn }: FindingsBuilder,
+  sections: readonly CriticalSection[],
+): void {
   const closed = sections.filter(({ left }) => isPrintedEvent(history, left!));
   if (closed.length === 0 || closed.some(({ entered, left }) => history.time[left!] !== history.time[entered!])) return;
   const why =

@@ -22,10 +22,10 @@ test.each([
   expect(verdictOf(calls)).toBe(expected);
 });
 
-test('a register has the verdict of the same operations as transactions', () => {
+test('a register has the verdict of the same operations as transactions', async () => {
   const verdicts = new Set<string>();
   const choice = fc.tuple(fc.nat(2), fc.constantFrom('x', 'y'), fc.option(fc.nat(), { freq: 3 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(choice, { minLength: 4, maxLength: 12 }), (choices) => {
       const written = { x: [] as number[], y: [] as number[] };
       const operations = choices.map(([client, key, pick], i) => {

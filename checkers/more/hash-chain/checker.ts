@@ -2,7 +2,6 @@ import { blockHash, GENESIS_HASH, HASH_PROFILES, type LedgerBlock } from '../../
 import type { History } from '../../../src/history/history.js';
 import { formatIncarnation } from '../../analysis/incarnations.js';
 import { areReplicas } from '../../analysis/ownership.js';
-import { whyNoFinalState } from '../../core/preconditions.js';
 import { reportedBlocksOf } from '../../analysis/postings.js';
 import { type Checker, type Findings, safetyRules } from '../../core/checker.js';
 import {
@@ -13,6 +12,7 @@ import {
   step,
   unsupportedFindings,
 } from '../../core/findings.js';
+import { whyNoFinalState } from '../../core/preconditions.js';
 
 /**
  * Checks each node's ledger on its own: every block matches its hash and links to the previous block, and no block is
@@ -92,7 +92,11 @@ function check(history: History, options: Record<string, unknown>): Findings {
   );
   // Until the system has settled, a node may just lag.
   if (silent.length > 0 && whyNoFinalState(history) === undefined)
-    findings.lacksEvent('link', spec.hashChain.append, `${silent.join(', ')} reported no blocks, although other replicas did`);
+    findings.lacksEvent(
+      'link',
+      spec.hashChain.append,
+      `${silent.join(', ')} reported no blocks, although other replicas did`,
+    );
   else if (silent.length > 0) findings.qualify(`nodes that reported no blocks were not checked: ${silent.join(', ')}`);
   return findings.done({ blocks: reportedBlocksOf(history).length, nodes: chains.size });
 }

@@ -63,7 +63,10 @@ function check(history: History): Findings {
     monotonic.length + asserted.length === 0 &&
     agreed.every(({ body }) => addIfAbsent(keys, canonicalJson(body.key)))
   )
-    findings.miss({ why: 'no two "agree" events had the same key, so nothing was compared', settings: { nodes: 2, workload: {} } });
+    findings.miss({
+      why: 'no two "agree" events had the same key, so nothing was compared',
+      settings: { nodes: 2, workload: {} },
+    });
   checkMonotonic(findings, monotonic);
   checkAssert(findings, asserted);
   checkConvergence(findings, monotonic);

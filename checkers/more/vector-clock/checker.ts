@@ -86,7 +86,11 @@ function checkClaims(history: History): Findings {
     );
   const silent = history.header.nodes.filter((node) => !reporting.has(node) && hasSent(node));
   if (silent.length > 0 && reporting.size > 0)
-    findings.unjudged(Object.keys(vectorClock.rules), 'unsupported', `${silent.join(', ')} sent messages, but reported no vector clocks`);
+    findings.unjudged(
+      Object.keys(vectorClock.rules),
+      'unsupported',
+      `${silent.join(', ')} sent messages, but reported no vector clocks`,
+    );
   return findings.done(state.counts);
 }
 

@@ -92,7 +92,17 @@ describe('a check that was not exercised', () => {
     ['is optional', listing({ './idle.mjs': { optional: true } }), 0],
   ])('in any run of a suite, because it %s, gives its exit code', (_, project, code) =>
     inProject(project, async ({ paths }) => {
-      const result = await runCli(['conform', paths.system, '--sim', '--first', '99', '--out', paths.out, '--jobs', '1']);
+      const result = await runCli([
+        'conform',
+        paths.system,
+        '--sim',
+        '--first',
+        '99',
+        '--out',
+        paths.out,
+        '--jobs',
+        '1',
+      ]);
       expect([
         result.code,
         (result.out + result.err).replace(/\s+/g, ' ').includes('no run of the suite shows'),
