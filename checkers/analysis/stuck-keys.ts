@@ -44,6 +44,7 @@ export const stuckKeysOf = oncePerHistory((recorded: History): StuckKey[] => {
   const isServed = (i: number) => classes[i].class === 'acknowledged';
   const lastServed = new Map(updates.filter(isServed).map((i) => [args(i).do, i]));
   const contended = new Set([...byKey.values()].flatMap((all) => listOverlapping(all, invoke, end)));
+  const overlapping = new Set(listOverlapping(updates, invoke, end));
   const found: StuckKey[] = [];
   for (const [key, all] of byKey) {
     for (const [name, sent] of Map.groupBy(all, (i) => String(args(i).do))) {
@@ -55,10 +56,9 @@ export const stuckKeysOf = oncePerHistory((recorded: History): StuckKey[] => {
         const length = history.time[invoke[last]] - history.time[invoke[attempts[0]]];
         if (attempts.length >= MIN_FAILURES_OF_KIND) found.push({ name, key, isConflict, attempts, length });
       };
-      add(
-        true,
-        failed.filter((i) => isConflictCode(classes[i].code)),
-      );
+      const conflicts = failed.filter((i) => isConflictCode(classes[i].code));
+      // One lock may cover several keys, so some conflict must have had no competitor on any key.
+      if (conflicts.some((i) => !overlapping.has(i))) add(true, conflicts);
       const refused = failed.filter((i) => isTurnedAwayCode(classes[i].code));
       const lastTries = nodes.map((node) => refused.findLast((i) => history.participants[at[i]] === node) ?? -1);
       const isKnownKey = key !== '' && vocabularyEntryOf(meaningAt(sent[0])) !== undefined;
