@@ -13,7 +13,7 @@ test('prepares every incarnation before it gets any other message', () => {
 
 test.each([
   ['error', 'n1 replied to the setup request "peers" with error 10 (no)'],
-  ['nothing', 'n1 did not reply to peers within 10 s'],
+  ['nothing', 'n1 did not reply to peers within 150 s. If it needs longer, raise limits.start'],
 ] as const)('ends the run if a node replies to a setup request with %s', (n1Setup, reason) => {
   expect(simulateGossip({ n1Setup }).broken).toBe(reason);
 });
