@@ -33,7 +33,8 @@ function listFaultPlans({ system, nodes }: EdgeBasis, turnMs: number): FaultPlan
   const unreliable = [
     ...(loss ? onEachLink({ loss: 0.2 }) : []),
     ...(duplication ? onEachLink({ duplicate: 0.3 }) : []),
-    ...(reordering ? onEachLink({ reorder: 0.5 }) : []),
+    // A message is overtaken only if it waits for longer than the clients do between their requests.
+    ...(reordering ? onEachLink({ reorder: 0.5, by: { uniform: ['0ms', `${turnMs / 6}ms`] } }) : []),
   ];
   const slowLink = (from: string, to: string) => [{ delay: `${turnMs / 3}ms`, only: { from, to } }];
   return [
