@@ -113,10 +113,10 @@ test.each<[string, Project]>([
   ],
 ])('%s passes', async (_, project) => expect(await runProject(project)).toMatchObject({ code: 0 }));
 
-test('a rule that is exported as a plain function gets a note', () =>
+test('a rule that is exported as a plain function leaves the run undecided', () =>
   inProject(createShop('assert(result.sold)', ASSERTING), async ({ paths: { scenario } }) =>
     expect(await runCli(['run', scenario, '--sim'])).toMatchObject({
-      code: 0,
+      code: 3,
       out: expect.stringContaining('"inRange"'),
     }),
   ));
