@@ -3,6 +3,7 @@ import type { ClientDriver } from '../drivers/driver.js';
 import { isAnyParticipantBusy, isNodeUnresponsive } from './components.js';
 import type { RunComponents } from './dispatch.js';
 import type { InvariantWatch } from './invariant-watch.js';
+import type { MemberWatch } from './member-watch.js';
 import type { RunContext } from './run-context.js';
 import { awaitSettled } from './settle.js';
 
@@ -13,6 +14,7 @@ export interface ActiveRun {
   readonly driver: ClientDriver;
   readonly recorder: Recorder;
   readonly invariants: InvariantWatch;
+  readonly members: MemberWatch;
   /** Whether the driver has called `done`. */
   isDriverDone: boolean;
   /** Whether the system settled. It is written to the history's seal. */

@@ -88,7 +88,7 @@ export function createInvariantWatch(spec: SystemSpec, detectsViolations: boolea
   };
 }
 
-function textOf(body: NewEvent['body'] = ''): string {
+export function textOf(body: NewEvent['body'] = ''): string {
   if (typeof body === 'string') return body;
   return body instanceof Uint8Array ? Buffer.from(body).toString() : lazyJsonText(body);
 }

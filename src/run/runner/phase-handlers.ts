@@ -163,7 +163,7 @@ function settle(
       recordSettled(active, inTime);
       active.run.advanceTo('final reads');
     };
-    if (inTime) active.components.participants.work.wait(proceed);
+    if (inTime) active.components.participants.work.wait(() => active.members.awaitOpenWork(active.run, proceed));
     else proceed();
   });
 }

@@ -13,6 +13,7 @@ import type { ActiveRun } from './active-run.js';
 import { createRunComponents } from './components.js';
 import { createHostListener } from './dispatch.js';
 import { createInvariantWatch } from './invariant-watch.js';
+import { createMemberWatch } from './member-watch.js';
 import type { Supervise } from './participants.js';
 import { isPhaseBefore, type RunPhase } from './phase.js';
 import { PHASE_HANDLERS } from './phase-handlers.js';
@@ -77,6 +78,7 @@ export function createRunner(options: RunnerOptions): Runner {
     });
     recorder.flush();
     const invariants = createInvariantWatch(header.spec, scenario.workload?.episodes !== undefined);
+    const members = createMemberWatch(header);
     const run: RunContext = {
       scenario,
       system,
@@ -90,6 +92,7 @@ export function createRunner(options: RunnerOptions): Runner {
         if (event.v === 'fault' && event.k !== 'missed') run.firedFaults.add(event.fault!);
         const row = recorder.record(event);
         invariants.observe(event, row);
+        members.observe(event, host.now);
         components.participants.onRecorded(event);
         return row;
       },
@@ -111,6 +114,7 @@ export function createRunner(options: RunnerOptions): Runner {
       driver,
       recorder,
       invariants,
+      members,
       isDriverDone: false,
       isSettled: false,
       hasTimedOut: false,
