@@ -102,11 +102,21 @@ export function mayLackMax(lines: readonly ClockLine[], { send, recv, hasRaces }
   const mayTick = (line: ClockLine) => isTick(line) || (send === 'current' && line.time > line.broadcast[0].time);
   const earliestOf = (line: ClockLine) => Math.min(line.time - line.lateness, line.send?.time ?? Infinity);
   // The counter ticks for each line as early as it can, and once more for each request.
-  const hasJumped = members.some((own) => {
+  const counters = members.filter((own) => {
     const ticks = Float64Array.from(own.filter(mayTick), earliestOf).sort();
-    return own.some((one) => clockOf(one) > firstAbove(ticks, one.time + MAX_STALL) + one.requests);
+    return !own.some((one) => clockOf(one) > firstAbove(ticks, one.time + MAX_STALL) + one.requests);
   });
-  return !hasJumped && members.some((own) => own.filter(isTick).some(isAhead));
+  // A jump may also come from ticks that are not printed, so it does not excuse another member that stays behind.
+  if (counters.length < members.length) return !isQuoted && counters.some(staysBehind);
+  return members.some((own) => own.filter(isTick).some(isAhead));
+}
+
+/** Whether a member's clock never reaches that of a message, although it shows several more receipts. */
+function staysBehind(own: readonly ClockLine[]): boolean {
+  const shown = own.filter(hasClock);
+  const highest = shown.reduce((max, { clock }) => Math.max(max, clock), 0);
+  const receipts = shown.filter(({ send }) => send !== undefined);
+  return receipts.slice(0, -MIN_SAMPLE).some(({ send }) => send!.clock > highest);
 }
 
 /** A member's first line is weak evidence, because its clock may start at any value. */
