@@ -2,6 +2,7 @@ import { historyFromEvents } from '../../src/history/io/hand-written.js';
 import { createTransactionsBuilder } from '../../src/history/transactions/builder.js';
 import { setTransactions } from '../../src/history/transactions/from-history.js';
 import { TX_OUTCOME } from '../../src/history/transactions/model.js';
+import { historyOfStoreCalls, parseStoreCalls } from '../../test/support/checkers/store-histories.js';
 import { runChecker } from '../core/run-checker.js';
 import { serializability } from './checker.js';
 
@@ -92,4 +93,11 @@ test('a read of an empty key is an observation only if another transaction write
   const own = sequentialHistory(['c1', ['r', 'x', []], ['append', 'x', 1]], ['c2', ['append', 'y', 1]]);
   const other = sequentialHistory(['c1', ['r', 'x', []]], ['c2', ['append', 'x', 1]]);
   expect([own, other].map((history) => runChecker(serializability, history).verdict)).toEqual(['unknown', 'pass']);
+});
+
+test('a pass of registers at read-uncommitted says that G0 can go unnoticed', () => {
+  const calls = 'c1 txn [["w","x",1],["w","y",1]]; c2 txn [["w","x",2],["w","y",2]]; c3 txn [["r","x",1],["r","y",2]]';
+  const history = historyOfStoreCalls(parseStoreCalls(calls));
+  const { verdict, coverage } = runChecker(serializability, history, { level: 'read-uncommitted' });
+  expect([verdict, coverage.assumptions]).toEqual(['pass', [expect.stringContaining('G0 can go unnoticed')]]);
 });

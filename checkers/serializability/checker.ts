@@ -93,7 +93,9 @@ function checkTransactions(
 
   const findings = createFindings(history);
   for (const anomaly of result.anomalies) reportAnomaly(anomaly, history, transactions, findings);
-  for (const warning of result.warnings ?? []) findings.warn(warning);
+  // At this level, a warning says that G0 may have been missed. A user who asks for Elle's definitions has accepted that.
+  const note = level === READ_UNCOMMITTED && options.likeElle !== true ? findings.qualify : findings.warn;
+  for (const warning of result.warnings ?? []) note(warning);
   if (result.anomalies.length > 0) {
     const levels = findOtherLevels(result, level);
     // No level holds if a value came out of thin air, and the log does not say whether it did.

@@ -89,7 +89,7 @@ export function checkShownTotals(history: History, snapshots: readonly ShownSnap
   const crossed = whole.flatMap(({ channels }) => channels).filter(({ amount }) => isPositive(amount)).length;
   if (checked > 0 && crossed === 0) noteEmptyChannels(findings);
   if (checked > 0)
-    findings.qualify('the snapshots were checked by their totals, and not by the order of their markers');
+    findings.qualify('the snapshots were checked by their totals, so a wrong cut with the right total goes unnoticed');
   return findings.done({ snapshots: checked, records: sum(snapshots.map(({ states }) => states.length)), crossed });
 }
 
