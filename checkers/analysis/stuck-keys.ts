@@ -43,6 +43,8 @@ export const stuckKeysOf = oncePerHistory((recorded: History): StuckKey[] => {
     for (const key of listUpdateKeys(meaningAt(i), args(i))) getOrCreate(byKey, key, () => []).push(i);
   const isServed = (i: number) => classes[i].class === 'acknowledged';
   const lastServed = new Map(updates.filter(isServed).map((i) => [args(i).do, i]));
+  const servedSinceFaults = updates.filter((i) => isServed(i) && invoke[i] > lastEnd);
+  const firstServed = new Map(servedSinceFaults.toReversed().map((i) => [args(i).do, i]));
   const contended = new Set([...byKey.values()].flatMap((all) => listOverlapping(all, invoke, end)));
   const overlapping = new Set(listOverlapping(updates, invoke, end));
   const found: StuckKey[] = [];
@@ -59,7 +61,9 @@ export const stuckKeysOf = oncePerHistory((recorded: History): StuckKey[] => {
       const conflicts = failed.filter((i) => isConflictCode(classes[i].code));
       // One lock may cover several keys, so some conflict must have had no competitor on any key.
       if (conflicts.some((i) => !overlapping.has(i))) add(true, conflicts);
-      const refused = failed.filter((i) => isTurnedAwayCode(classes[i].code));
+      // Until some update works again, the whole system may be recovering.
+      const servingSince = end[firstServed.get(name) ?? -1] ?? Infinity;
+      const refused = failed.filter((i) => isTurnedAwayCode(classes[i].code) && invoke[i] > servingSince);
       const lastTries = nodes.map((node) => refused.findLast((i) => history.participants[at[i]] === node) ?? -1);
       const isKnownKey = key !== '' && vocabularyEntryOf(meaningAt(sent[0])) !== undefined;
       if (isKnownKey && !lastTries.includes(-1) && lastServed.get(name)! > refused[0])
