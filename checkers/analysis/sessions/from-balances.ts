@@ -194,7 +194,7 @@ function createSubsetSolver() {
       if (--budget < 0 || found.length > 1 || rest < min[k] || rest > max[k]) return;
       if (k === count) return void found.push([...chosen]);
       chosen.push(k);
-      search(k + 1, rest - changes[k]);
+      search(k + 1, rest - changes![k]);
       chosen.pop();
       search(k + 1, rest);
     }
