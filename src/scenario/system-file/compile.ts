@@ -51,9 +51,9 @@ export function compileSystem(
   declareReadOnly(spec, operations, definitions, checks.checks);
   for (const [name, meaning] of Object.entries(meanings?.operations ?? {}))
     operations[name] = { ...operations[name]!, meaning };
-  for (const name of document.session === undefined ? [] : operationNames)
-    operations[name] = withSessionField(operations[name]!, document.session!);
   declareErrors(source, document, spec, operations);
+  for (const name of document.session === undefined ? [] : operationNames)
+    operations[name] = withSessionField(spec, name, operations[name]!, document.session!);
 
   const defaultMix = compileDefaultMix(source, definitions, base);
   const folder = dirname(source.file);
