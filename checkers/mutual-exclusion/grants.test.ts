@@ -37,3 +37,24 @@ test('the verdict on tokens depends on the order of their grants, and not on whe
     { seed: 1, numRuns: 30 },
   );
 });
+
+test('a holder whose two late grants arrive together is not accused', () => {
+  const grants = [
+    ['n2', 1],
+    ['n2', 2],
+    ['n3', 3],
+  ] as const;
+  const send = (i: number) => {
+    const [to, fence] = grants[i];
+    return { v: 'relay', k: 'send', node: 'n1', seq: i + 1, to, type: 'grant', body: `{"fence":${fence}}` };
+  };
+  const deliver = (i: number) => ({ v: 'relay', k: 'deliver', node: grants[i][0], from: 'n1', fromSeq: i + 1 });
+  const hold = (i: number) =>
+    ['enter', 'leave'].map((k) => ({ v: 'node', k, node: grants[i][0], body: `{"token":${grants[i][1]}}` }));
+  const events = [send(0), send(1), send(2), deliver(2), ...hold(2), deliver(0), deliver(1), ...hold(0), ...hold(1)];
+  const section = { enter: 'enter', leave: 'leave', lease: '1s', token: 'token' };
+  const spec = { ...minimalHeader().spec, open: true as const, mutualExclusion: section };
+  const timed = events.map((event, i) => ({ ...event, t: i * 1.5e9 })) as HandWrittenEvent[];
+  const history = historyFromEvents({ spec, nodes: ['n1', 'n2', 'n3'], host: 'sim' }, timed);
+  expect(mutualExclusion.check(history, {}).violations).toEqual([]);
+});

@@ -77,8 +77,10 @@ const entriesOf = oncePerHistory((history): (TokenUse & { grant: number | undefi
   const previous = new Map<string, TokenUse & { grant: number | undefined }>();
   return readUses(history, [enter]).map((use) => {
     const own = previous.get(`${use.node} ${use.lock}`);
+    // Several grants may arrive together, before the holder enters with the first.
+    const since = own?.grant ?? own?.row;
     const grant =
-      use.token === undefined || use.token === own?.token ? undefined : findGrant(use.row, use.token, own?.row);
+      use.token === undefined || use.token === own?.token ? undefined : findGrant(use.row, use.token, since);
     const entry = { ...use, grant: use.token === own?.token ? own?.grant : grant };
     previous.set(`${use.node} ${use.lock}`, entry);
     return entry;
