@@ -11,14 +11,19 @@ const holdMsOf = ({ timerMs }: Blueprint) => Math.min(timerMs, 20);
 
 /** The first node grants each lock in turn. With `expiryMs`, it also takes a lock back after that time. */
 function startLockServer(node: NodeContext, { sabotage }: Blueprint, expiryMs?: number) {
-  const queues = new Map<unknown, { client: string; id: string }[]>();
+  const queues = new Map<unknown, { client: string; id: string; since: number }[]>();
   let grants = 0;
 
   function grant(key: unknown): void {
     const [first] = queues.get(key)!;
     if (first === undefined) return;
     const isReused = ++grants % BROKEN_SECTION === 0 && sabotage === 'reuses a fencing token';
-    node.send(first.client, { type: 'grant', id: first.id, token: isReused ? grants - 2 : grants });
+    node.send(first.client, {
+      type: 'grant',
+      id: first.id,
+      token: isReused ? grants - 2 : grants,
+      waited: node.now() - first.since,
+    });
     if (expiryMs !== undefined) node.after(expiryMs, () => release({ key, id: first.id }));
   }
 
@@ -31,7 +36,7 @@ function startLockServer(node: NodeContext, { sabotage }: Blueprint, expiryMs?: 
 
   return {
     acquire({ src, body: { key, id } }: { src: string; body: Fields }) {
-      if (queues.getOrInsert(key, []).push({ client: src, id }) === 1) grant(key);
+      if (queues.getOrInsert(key, []).push({ client: src, id, since: node.now() }) === 1) grant(key);
     },
     release: ({ body }: { body: Fields }) => release(body),
   };
@@ -40,16 +45,16 @@ function startLockServer(node: NodeContext, { sabotage }: Blueprint, expiryMs?: 
 /** Returns the function that asks the server for a lock, and the handler of its grants. */
 function createLockClient(node: NodeContext) {
   const [server] = listNodes(node) as [string];
-  const waiting = new Map<string, (token: number) => void>();
+  const waiting = new Map<string, (grant: Fields) => void>();
   let requests = 0;
   return {
     server,
-    acquire(key: unknown, onGrant: (token: number, release: () => void) => void): void {
+    acquire(key: unknown, onGrant: (grant: Fields, release: () => void) => void): void {
       const id = `${node.id} ${++requests}`;
-      waiting.set(id, (token) => onGrant(token, () => node.send(server, { type: 'release', key, id })));
+      waiting.set(id, (grant) => onGrant(grant, () => node.send(server, { type: 'release', key, id })));
       node.send(server, { type: 'acquire', key, id });
     },
-    grant: ({ body }: { body: Fields }) => waiting.get(body.id)!(body.token),
+    grant: ({ body }: { body: Fields }) => waiting.get(body.id)!(body),
   };
 }
 
@@ -72,7 +77,7 @@ export const startLock: StartService = (node, system) => {
         });
       }
       if (has.requestEvent) node.record(names.want!, lock);
-      client.acquire(key, (_token, release) => enter(release));
+      client.acquire(key, (_grant, release) => enter(release));
       if (sabotage === 'has a split brain') node.after(GIVE_UP_MS, () => enter(() => {}));
     },
     handlers: { ...startLockServer(node, system), grant: client.grant },
@@ -92,8 +97,9 @@ export const startLease: StartService = (node, system) => {
 
   function work(done: () => void): void {
     const askedAt = node.now();
-    client.acquire(undefined, (token, release) => {
-      if (!has.instantSections && node.now() - askedAt >= leaseMs * NS_PER_MS) {
+    client.acquire(undefined, ({ token, waited }, release) => {
+      // The time in the server's queue does not count, or a long queue would never drain.
+      if (!has.instantSections && node.now() - askedAt - waited >= leaseMs * NS_PER_MS) {
         release();
         return work(done);
       }
