@@ -133,3 +133,20 @@ test('an operation keeps its own keys, and the others get all of them', () => {
     [...new Set(Array.from({ length: 30 }, (_, i) => draw(system, name, i + 1).key))].sort();
   expect(['a', 'b', 'c'].map(keysOf)).toEqual([['x'], ['y'], ['x', 'y']]);
 });
+
+test('the values of a map are strings', () => {
+  const system = load('checks: [{linearizability: {model: map}}]\noperations: {a: {means: put}, b: {means: get}}');
+  expect(draw(system, 'a').value).toEqual(expect.any(String));
+});
+
+test.each([
+  [20, 7],
+  [11, undefined],
+])('after error %i, the next request has the session token %p', (code, token) => {
+  const system = load('session: at\noperations: {get: {means: read, errors: {20: {value: null}}}}');
+  const client = { at: 'n1', tx: 'c1-1', memory: {} };
+  const first = Object(system.operations.get).program({}, client);
+  first.next();
+  first.next({ body: { type: 'error', code, at: 7 } });
+  expect(Object(system.operations.get).program({}, client).next().value.ask[0].body.at).toBe(token);
+});

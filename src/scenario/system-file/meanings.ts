@@ -227,7 +227,8 @@ function chooseGenerator(scope: MeaningScope, means: string, argument: string): 
   if (argument === 'account' && first !== undefined && first !== 'perNode' && others.length === 0)
     return { const: first };
   if (means === 'send' && argument === 'to') return 'otherNode';
-  if (means === 'append' && argument === 'value') return { text: ['unique', ','] };
+  const hasTextValues = means === 'append' || checks.get('linearizability')?.model === 'map';
+  if (hasTextValues && argument === 'value') return { text: ['unique', ','] };
   // A comparison rarely succeeds unless values repeat.
   const hasCas = Object.entries(written).some(([name, one]) => (one.means ?? name) === 'cas');
   const needsUnique = SESSION_CHECKS.some((check) => checks.has(check));
