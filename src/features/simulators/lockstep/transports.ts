@@ -10,14 +10,14 @@ import { refuseInLanguageLink } from './refusal.js';
 const NATIVE_OUTPUT = 'Native libraries do that. Use the ordinary output functions of the language.';
 
 /**
- * A program may set `seen` before its handler or after it. Its first output for an input shows which. In the second case, `seen` is
- * one behind while the handler runs, and the returned function counts that line too.
+ * A program may set `seen` before its handler or after it. In the second case, `seen` is one behind while the handler runs, and the
+ * returned function counts that line too. Any output of a handler shows this, but one that has waited for the disk does not.
  */
 function createSeenCorrector(): (seen: number, handling: number | undefined) => number {
-  let isLate: boolean | undefined;
+  let isLate = false;
   let handled = 0;
   return (seen, handling = HANDLING_TIMER) => {
-    if (handling !== HANDLING_TIMER) isLate ??= seen === handling - 1;
+    if (handling !== HANDLING_TIMER) isLate ||= seen === handling - 1;
     handled = Math.max(handled, handling);
     return isLate && seen === handled - 1 ? handled : seen;
   };
