@@ -1,6 +1,6 @@
 /**
  * Progress is checked for each key and each kind of update. A key is stuck if, after the faults, no such update of it takes effect any
- * more, and they keep meeting a conflict although no other update of the key is running. It is also stuck if every node keeps turning
+ * more, and they keep meeting a conflict although no other update is running. It is also stuck if every node keeps turning
  * them away while other keys are served. src/run/drivers/troubled-keys.ts gathers the evidence in a calm phase.
  */
 
@@ -63,10 +63,11 @@ export const stuckKeysOf = oncePerHistory((recorded: History): StuckKey[] => {
       if (conflicts.some((i) => !overlapping.has(i))) add(true, conflicts);
       // Until some update works again, the whole system may be recovering.
       const servingSince = end[firstServed.get(name) ?? -1] ?? Infinity;
-      const refused = failed.filter((i) => isTurnedAwayCode(classes[i].code) && invoke[i] > servingSince);
+      const turnedAway = failed.filter((i) => isTurnedAwayCode(classes[i].code));
+      const refused = turnedAway.filter((i) => invoke[i] > servingSince);
       const lastTries = nodes.map((node) => refused.findLast((i) => history.participants[at[i]] === node) ?? -1);
       const isKnownKey = key !== '' && vocabularyEntryOf(meaningAt(sent[0])) !== undefined;
-      if (isKnownKey && !lastTries.includes(-1) && lastServed.get(name)! > refused[0])
+      if (isKnownKey && !lastTries.includes(-1) && lastServed.get(name)! > turnedAway[0])
         add(false, refused, Math.min(...lastTries));
     }
   }

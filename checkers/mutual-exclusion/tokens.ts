@@ -79,8 +79,10 @@ const entriesOf = oncePerHistory((history): (TokenUse & { grant: number | undefi
     const own = previous.get(`${use.node} ${use.lock}`);
     // Several grants may arrive together, before the holder enters with the first.
     const since = own?.grant ?? own?.row;
-    const grant =
+    const found =
       use.token === undefined || use.token === own?.token ? undefined : findGrant(use.row, use.token, since);
+    // One message grants one token.
+    const grant = found === own?.grant ? undefined : found;
     const entry = { ...use, grant: use.token === own?.token ? own?.grant : grant };
     previous.set(`${use.node} ${use.lock}`, entry);
     return entry;

@@ -11,13 +11,17 @@ const NATIVE_OUTPUT = 'Native libraries do that. Use the ordinary output functio
 
 /**
  * A program may set `seen` before its handler or after it. In the second case, `seen` is one behind while the handler runs, and the
- * returned function counts that line too. Any output of a handler shows this, but one that has waited for the disk does not.
+ * returned function counts that line too. The first output for an input shows the order, unless it has waited for the disk. So a
+ * later output may show it too, if the reply to `init` did not count that line.
  */
-function createSeenCorrector(): (seen: number, handling: number | undefined) => number {
-  let isLate = false;
+function createSeenCorrector(): (seen: number | undefined, handling: number | undefined) => number | undefined {
+  let isLate: boolean | undefined;
+  let hasSkippedInit: boolean | undefined;
   let handled = 0;
   return (seen, handling = HANDLING_TIMER) => {
-    if (handling !== HANDLING_TIMER) isLate ||= seen === handling - 1;
+    hasSkippedInit ??= !seen;
+    if (seen === undefined) return undefined;
+    if (handling !== HANDLING_TIMER && (isLate === undefined || hasSkippedInit)) isLate ||= seen === handling - 1;
     handled = Math.max(handled, handling);
     return isLate && seen === handled - 1 ? handled : seen;
   };
@@ -27,7 +31,8 @@ function createSeenCorrector(): (seen: number, handling: number | undefined) => 
 export function createStdioTransport({ command, context, output, step }: LinkedNode): LinkTransport {
   const correctSeen = createSeenCorrector();
   const stdout = createStdoutReader(context.node, (line) => {
-    if (line.order.seen !== undefined) line.order.seen = correctSeen(line.order.seen, output.handling());
+    const seen = correctSeen(line.order.seen, output.handling());
+    if (seen !== undefined) line.order.seen = seen;
     output.publish(line);
   });
   return {
