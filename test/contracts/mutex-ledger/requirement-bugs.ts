@@ -11,11 +11,17 @@ const PROTOCOL_BUGS: RequirementBugs = {
       -outcomes.set(block.tx, 'applied');
       +if (outcomes.set(block.tx, 'applied').size > 128) throw new RangeError('the table is full');`,
   },
+  // A node that has never started may only be slow, so it is accused only after a restart.
   'within-limits': {
+    faults: [{ at: '0ms', for: '10ms', crash: 'n1' }],
     diff: `
       ${NODE}
       -return { type: 'init_ok' };
-      +return undefined;`,
+      +const { existsSync, writeFileSync } = process.getBuiltinModule('node:fs');
+      +const marker = process.env.TOUCHSTONE_DATA_DIR + '/started';
+      +if (existsSync(marker)) return undefined;
+      +writeFileSync(marker, 'yes', { flush: true });
+      +return { type: 'init_ok' };`,
   },
   'json-messages': {
     diff: `

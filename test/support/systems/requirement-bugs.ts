@@ -10,18 +10,21 @@ import { openConformanceScenarios } from '../../../src/conform/select-scenarios.
 import type { Body } from '../../../src/hosts/node-api/message.js';
 import { scenarioNameOf } from '../../../src/report/report.js';
 import { assessRequirements } from '../../../src/report/requirements.js';
+import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
 import { checkInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { withMutant, withNodeCommand } from '../../../src/scenario/overrides.js';
+import { parseScenario } from '../../../src/scenario/parse.js';
 import type { Scenario } from '../../../src/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 
 /**
  * A node that breaks a requirement: a mutant of the reference implementation, or a `diff` against the JavaScript example, with paths
  * below `examples/`. For a feature that the example lacks, `changeReply` alters the replies of the reference implementation. `scenario`
- * is the one of the requirement's scenarios that detects it. The default is the first.
+ * is the one of the requirement's scenarios that detects it. The default is the first. `faults` are added to it.
  */
 export type RequirementBug = ({ mutant: string } | { diff: string } | { changeReply: ChangeReply }) & {
   scenario?: string;
+  faults?: object[];
 };
 
 type ChangeReply = (reply: Body, request: Body) => Body;
@@ -42,7 +45,7 @@ export function testRequirementBugs(system: System<any>, bugs: RequirementBugs):
     const wanted = bug.scenario ?? own[0];
     expect(own).toContain(wanted);
     const scenario = scenarios.find(({ file }) => scenarioNameOf(file) === wanted)!;
-    const buggy = plantBug(scenario, bug, folder);
+    const buggy = plantBug(bug.faults === undefined ? scenario : withFaults(scenario, bug.faults), bug, folder);
     const { asExpected, checks, unmet, verdict } = checkInSimulation(buggy);
     const results = assessRequirements(planned, [{ file: scenario.file, asExpected, checks, unmet }]);
     const named = results.filter(hasFailed).map((one) => one.name);
@@ -50,6 +53,10 @@ export function testRequirementBugs(system: System<any>, bugs: RequirementBugs):
     // A `should` is for what does no harm, so breaking it violates no rule.
     if (level === 'should') expect([verdict.verdict, verdict.because]).toEqual(['pass', verdict.because]);
   });
+}
+
+function withFaults({ source, file, definition }: Scenario, faults: object[]): Scenario {
+  return parseScenario(JSON.stringify({ ...Object(source), faults }), file, SCENARIO_CONTEXT, definition);
 }
 
 function plantBug(scenario: Scenario, bug: RequirementBug, folder: string): Scenario {
