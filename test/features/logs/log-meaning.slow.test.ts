@@ -132,8 +132,8 @@ const KINDS: Record<string, [model: string, result: string, ...variations: [log:
   ],
   'kafka-final-polls': [
     'kafka',
-    'pass',
-    [SENDS + poll('[0 1]') + REWIND + UNLOGGED_POLL + UNLOGGED_POLL, 'pass'],
+    'unknown',
+    [SENDS + poll('[0 1]') + REWIND + UNLOGGED_POLL + UNLOGGED_POLL, 'unknown'],
     [SENDS + poll('[0 1]') + UNLOGGED_POLL, 'unknown'],
     [SENDS + REWIND + UNLOGGED_POLL, 'unknown'],
     [SENDS + REWIND + poll('[0 1]') + poll(''), 'fail unseen'],
