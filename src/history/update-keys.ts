@@ -6,7 +6,7 @@ type Fields = Record<string, unknown>;
 /** A lock stays with its holder for as long as that likes. */
 const WAITING_MEANINGS = ['acquire', 'release'];
 
-/** A system may lock only the first key of an update, so a key in that place is judged by itself too. */
+/** A system may lock only the first key of an update, so a key in that place is also checked separately. */
 const AS_FIRST = ' (if it comes first)';
 
 /**

@@ -12,7 +12,7 @@ export interface Patience {
   firstPause: number;
   /** False if a node may ignore requests, as long as another one serves them. */
   needsEveryNode: boolean;
-  /** Whether each key must work again. Only a user's system is judged so. */
+  /** Whether each key must work again. That is required only of a user's system. */
   coversKeys: boolean;
   /** Whether an error shows that the system serves an operation, so that waiting would not change it. */
   acceptsError(operation: string, code: unknown): boolean;

@@ -21,7 +21,7 @@ export function listRequestKeys({ name, operation, arguments: args }: OperationR
     : [];
 }
 
-/** Remembers which keys a calm phase must try again. checkers/analysis/stuck-keys.ts judges the results. */
+/** Remembers which keys a calm phase must try again. checkers/analysis/stuck-keys.ts checks the results. */
 export function createTroubledKeys() {
   const troubled = new Map<string, TroubledKey>();
   let hasConflicts = false;

@@ -111,7 +111,7 @@ function listRivalOperations({ scripts, model }: RecoveryContext, { crash }: Rec
   return [...names].filter((name) => !scripts.setup.serialOperations?.includes(name));
 }
 
-/** Returns nothing if nobody meets the held step. */
+/** Returns nothing if no request meets the held step. */
 async function raceWith(
   context: RecoveryContext,
   recovery: Recovery,
