@@ -42,7 +42,8 @@ export function checkWithMapping(
   const mistake = findFileMistake({ checker, history, findings, check });
   if (mistake !== undefined) return blameSystemFile(checker, mistake);
   // A broken node can look just like these mistakes, so the violations stand.
-  const hint = isOpenBank(header) ? findExchangedResults(history) : findLostValues(checker, history, findings);
+  const request = { name: checker.name, options };
+  const hint = isOpenBank(header) ? findExchangedResults(history) : findLostValues(request, history, findings);
   return withNotes(findings, hint === undefined ? [] : [hint]);
 }
 
@@ -50,9 +51,14 @@ export function checkWithMapping(
 const MIN_CALLS_WITHOUT_DATA = 20;
 
 /** A node that does not find the value in a request stores null instead. */
-function findLostValues({ name }: Checker, history: History, { violations }: Findings): string | undefined {
-  if (!isSessionCheck(history.header.spec, name)) return undefined;
-  const calls = readMappedCalls(history, STORE_OPERATION_FIELDS, SAMPLED_OPERATIONS).filter(({ fields }) => fields);
+function findLostValues(
+  request: Pick<CheckRequest, 'name' | 'options'>,
+  history: History,
+  { violations }: Findings,
+): string | undefined {
+  const isOfSessions = isSessionCheck(history.header.spec, request.name);
+  const known = isOfSessions ? STORE_OPERATION_FIELDS : operationsReadBy(request);
+  const calls = readMappedCalls(history, known, SAMPLED_OPERATIONS).filter(({ fields }) => fields);
   const isSignificant =
     calls.length >= MIN_CALLS_WITHOUT_DATA || violations.some(({ rule }) => rule === 'unwritten-value');
   return isSignificant ? findIgnoredArgument(calls) : undefined;
@@ -72,11 +78,11 @@ function checkWithKnownFields(
   const hasFailed = findings.violations.length > 0;
   const all = readMappedCalls(history, known, hasFailed ? Number.POSITIVE_INFINITY : SAMPLED_OPERATIONS);
   const calls = all.filter(({ fields }) => fields !== undefined);
-  const isUnclear = hasFailed || (findings.unjudged ?? []).length > 0;
+  const isUndecided = !hasFailed && (findings.unjudged ?? []).length > 0;
   const problem =
     findIncompleteErrorResult(calls) ??
     findMissingField(calls) ??
-    (isUnclear ? findIgnoredArgument(calls) : undefined) ??
+    (isUndecided ? findIgnoredArgument(calls) : undefined) ??
     (hasFailed ? findUnknownUpdate(checker, header, all) : undefined);
   if (problem !== undefined) return unsupportedFindings(checker, problem);
 

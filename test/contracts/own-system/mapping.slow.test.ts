@@ -247,6 +247,15 @@ test.each<[string, string[], string, string]>([
     SET_CHECK,
     setWith('0', 'b.item'),
   ],
+  ['text', ['read: {}', `write: {args: {value: 'unique'}, rename: {value: 'text'}}`], REGISTER, store('0', 'false')],
+])('a node that stores nothing fails, and a note names the renamed %s', (name, operations, rest, handle) =>
+  expect(simulateWithServer(operations, rest, handle)).toMatchObject({
+    verdict: 'fail',
+    warnings: expect.arrayContaining([expect.stringContaining(`Check that the node reads "${name}"`)]),
+  }),
+);
+
+test.each<[string, string[], string, string]>([
   ['nmae', keyed(`key: ${INT}`, "rename: {key: 'nmae'}"), REGISTER, store('b.name')],
   ['itmes', SET.with(1, "read: {rename: {value: 'itmes'}}"), SET_CHECK, setWith('0').replace('value:', 'items:')],
 ])('the misspelled name %s in a rename is reported', (name, operations, rest, handle) =>
