@@ -4,9 +4,11 @@
  * them away while other keys are served. src/run/drivers/troubled-keys.ts gathers the evidence in a calm phase.
  */
 
+import { type ConflictReading, createConflictReader, hasConflictStatus } from '../../src/history/conflict-statuses.js';
 import type { History } from '../../src/history/history.js';
-import { meaningOf, vocabularyEntryOf } from '../../src/history/meaning.js';
+import { meaningOf, operationMeaningOf, vocabularyEntryOf } from '../../src/history/meaning.js';
 import { withCheckFields } from '../../src/history/meaning-view.js';
+import { traitsOf } from '../../src/history/traits.js';
 import { isConflictCode, isTurnedAwayCode, listUpdateKeys } from '../../src/history/update-keys.js';
 import { isUpdateIn } from '../../src/history/updates.js';
 import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
@@ -22,6 +24,8 @@ export interface StuckKey {
   name: string;
   key: string;
   isConflict: boolean;
+  /** Whether its conflicts may also mean that it has no room for more. */
+  mayBeFull: boolean;
   /** The failed updates, as indexes into `clientOperationsOf`, and the time that they span, in ns. */
   attempts: number[];
   length: number;
@@ -34,7 +38,8 @@ export const stuckKeysOf = oncePerHistory((recorded: History): StuckKey[] => {
   const { spec, nodes } = history.header;
   const { invoke, end, at, args, isHarness } = clientOperationsOf(history);
   const classes = operationClassesOf(history);
-  if (!classes.some(({ code }) => isConflictCode(code) || isTurnedAwayCode(code))) return [];
+  const byStatus = readConflictStatuses(history);
+  if (byStatus.size === 0 && !classes.some(({ code }) => isConflictCode(code) || isTurnedAwayCode(code))) return [];
   const { lastEnd } = faultImpactOf(history);
   const updates = [...invoke.keys()].filter((i) => !isHarness(i) && isUpdateIn(spec, args(i)));
   const meaningAt = (i: number) => meaningOf(spec, String(args(i).do));
@@ -56,9 +61,10 @@ export const stuckKeysOf = oncePerHistory((recorded: History): StuckKey[] => {
       );
       const add = (isConflict: boolean, attempts: number[], last = attempts.at(-1)!) => {
         const length = history.time[invoke[last]] - history.time[invoke[attempts[0]]];
-        if (attempts.length >= MIN_FAILURES_OF_KIND) found.push({ name, key, isConflict, attempts, length });
+        const mayBeFull = attempts.some((i) => byStatus.get(i) === 'conflict or full');
+        if (attempts.length >= MIN_FAILURES_OF_KIND) found.push({ name, key, isConflict, mayBeFull, attempts, length });
       };
-      const conflicts = failed.filter((i) => isConflictCode(classes[i].code));
+      const conflicts = failed.filter((i) => isConflictCode(classes[i].code) || byStatus.has(i));
       // One lock may cover several keys, so some conflict must have had no competitor on any key.
       if (conflicts.some((i) => !overlapping.has(i))) add(true, conflicts);
       // Until some update works again, the whole system may be recovering.
@@ -73,6 +79,29 @@ export const stuckKeysOf = oncePerHistory((recorded: History): StuckKey[] => {
   }
   return found.sort((a, b) => b.length - a.length);
 });
+
+/** Returns the updates of a service whose status reports a conflict, without those that may have got a regular refusal. */
+function readConflictStatuses(history: History): Map<number, ConflictReading> {
+  const { spec, accounts } = history.header;
+  const readings = new Map<number, ConflictReading>();
+  const classes = operationClassesOf(history);
+  if (!traitsOf(spec).hasAdapterErrors || !classes.some(({ reply }) => hasConflictStatus(reply))) return readings;
+  const { invoke, end, args } = clientOperationsOf(history);
+  const reader = createConflictReader(accounts);
+  const transactions = new Set<number>();
+  const ended = [...invoke.keys()].filter((i) => end[i] >= 0 && isUpdateIn(spec, args(i)));
+  for (const i of ended.sort((a, b) => end[a] - end[b])) {
+    const name = String(args(i).do);
+    const update = { name, meaning: operationMeaningOf(spec, name), args: args(i) };
+    // A repeated transaction takes effect only once, and a service may refuse it as a duplicate.
+    const isRetry = history.tx[invoke[i]] >= 0 && !addIfAbsent(transactions, history.tx[invoke[i]]);
+    if (hasConflictStatus(classes[i].reply)) {
+      const reading = reader.interpret(update);
+      if (reading !== 'maybe regular' && !isRetry) readings.set(i, reading);
+    } else if (classes[i].class !== 'refused') reader.observe(update, classes[i].class === 'acknowledged' && !isRetry);
+  }
+  return readings;
+}
 
 /** Returns the operations that overlap one of the others. They are in the order of their invocations. */
 function listOverlapping(operations: readonly number[], invoke: Int32Array, end: Int32Array): number[] {

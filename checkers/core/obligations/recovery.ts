@@ -107,9 +107,13 @@ function requireWorkingKeys(history: History, obligation: ReturnType<typeof obli
       (isUnprovoked && attempts.length >= MIN_FAILURES_IN_A_ROW),
   );
   if (stuck.length === 0 || findUntoleratedFault(history) !== undefined) return obligation.met();
-  const [{ name, attempts, length }] = stuck;
-  const why = `${describeStuckKeys(stuck)}. Its last ${attempts.length} attempts failed, over ${formatWait(length)} ${describeCalm(history)}. A workload with "calm: all" waits for a recovery`;
-  return obligation.open(why, { group: `"${name}" stopped succeeding for some keys`, cause: 'starvation' });
+  const [{ name, attempts, length, mayBeFull }] = stuck;
+  const advice = mayBeFull
+    ? `If that status is a regular refusal, such as "sold out", add ${formatErrorRow(history, attempts.at(-1)!, 'refused')} to the system file`
+    : 'A workload with "calm: all" waits for a recovery';
+  const cause = mayBeFull && length >= (history.header.patience ?? Infinity) ? 'defect' : 'starvation';
+  const why = `${describeStuckKeys(stuck)}. Its last ${attempts.length} attempts failed, over ${formatWait(length)} ${describeCalm(history)}. ${advice}`;
+  return obligation.open(why, { group: `"${name}" stopped succeeding for some keys`, cause });
 }
 
 function noteUnobservedWait({ exercise: { afterRecovery, finalReads } }: RunFacts): Obligation[] {

@@ -1,14 +1,17 @@
+import { hasConflictStatus } from '../../../src/history/conflict-statuses.js';
 import { isDefiniteError, isUnavailableCode } from '../../../src/history/error-codes.js';
 import type { History } from '../../../src/history/history.js';
 import { pluralize } from '../../../src/support/pluralize.js';
 import { addressedNodeOf } from '../../analysis/asked-members.js';
 import { nodeAt } from '../../analysis/incarnations.js';
 import { lastErrorsOf } from '../../analysis/last-errors.js';
+import { operationClassesOf } from '../../analysis/operation-classes.js';
 import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
 import { type LastingOutage, lastingOutagesOf } from '../../analysis/recovery.js';
 import { describeStuckKeys, type StuckKey, stuckKeysOf } from '../../analysis/stuck-keys.js';
 import { describeCalm, faultImpactOf } from '../../core/exercise/faults.js';
 import { type FindingsBuilder, step } from '../../core/findings.js';
+import { formatErrorRow, quoteReply } from '../../diagnosis/error-rows.js';
 import { formatWait } from '../../diagnosis/gave-up.js';
 
 /** Reports the outages that outlasted `limits.patience`. Without that limit, nothing says how long a recovery may take. */
@@ -16,7 +19,8 @@ export function checkRecovery(findings: FindingsBuilder, needsEveryNode: boolean
   const { history } = findings;
   const { patience } = history.header;
   if (patience === undefined) return;
-  const stuck = stuckKeysOf(history).filter(({ key, length }) => length >= patience && key !== '');
+  const lasting = stuckKeysOf(history).filter(({ length, mayBeFull }) => length >= patience && !mayBeFull);
+  const stuck = lasting.filter(({ key }) => key !== '');
   const ofStuckKeys = new Set(stuck.flatMap(({ attempts }) => attempts));
   const outages = lastingOutagesOf(history).filter(
     ({ outlastsPatience, mayBeDeclined, silentNode, attempts }) =>
@@ -26,9 +30,7 @@ export function checkRecovery(findings: FindingsBuilder, needsEveryNode: boolean
       !(silentNode === undefined && attempts.every((i) => ofStuckKeys.has(i))),
   );
   for (const outage of outages) report(findings, outage);
-  const others = stuckKeysOf(history).filter(
-    ({ name, length }) => length >= patience && !outages.some((one) => one.name === name),
-  );
+  const others = lasting.filter(({ name }) => !outages.some((one) => one.name === name));
   if (others.length > 0) reportStuckKeys(findings, others);
 }
 
@@ -37,7 +39,11 @@ function reportStuckKeys({ history, violation }: FindingsBuilder, stuck: readonl
   const [{ name, attempts, length }] = stuck;
   const last = attempts.at(-1)!;
   const failure = (i: number, verb: string) =>
-    step(`${nodeAt(history, invoke[i])}'s "${name}" ${verb}: ${history.why(end[i])}`, invoke[i], end[i]);
+    step(
+      `${nodeAt(history, invoke[i])}'s "${name}" ${verb}: ${history.why(end[i]) || quoteReply(history, i)}`,
+      invoke[i],
+      end[i],
+    );
   violation(
     'unrecovered',
     `${describeStuckKeys(stuck)}. ${pluralize(attempts.length, 'attempt')} failed in ${formatWait(length)} ${describeCalm(history)}. If recovery may take longer, raise limits.patience${suggestRefusal(history, last)}.`,
@@ -49,6 +55,8 @@ function reportStuckKeys({ history, violation }: FindingsBuilder, stuck: readonl
 
 /** A user's system may have given a code a meaning of its own, such as a full quota. */
 function suggestRefusal(history: History, operation: number): string {
+  if (hasConflictStatus(operationClassesOf(history)[operation].reply))
+    return `. If that status is a regular refusal, add ${formatErrorRow(history, operation, 'refused')} to the system file`;
   const { code } = lastErrorsOf(history).get(operation) ?? {};
   const mayBeRefusal = history.header.spec.definedAt !== undefined && isDefiniteError(code) && !isUnavailableCode(code);
   return mayBeRefusal

@@ -1,13 +1,13 @@
 import { MIN_FAILURES_OF_KIND, MIN_RECOVERY_ATTEMPTS } from '../../../checkers/analysis/thresholds.js';
 import { isOwnErrorCode } from '../../history/error-codes.js';
-import { isConflictCode, isTurnedAwayCode } from '../../history/update-keys.js';
+import { isTurnedAwayCode } from '../../history/update-keys.js';
 import { isUpdate } from '../../history/updates.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
 import type { OperationCompletion, OperationRequest } from '../clients/session.js';
 import type { Patience } from '../patience.js';
 import type { DriverContext } from './driver.js';
 import { type RequestGenerator, splitMix } from './requests.js';
-import { listRequestKeys, type TroubledKey } from './troubled-keys.js';
+import type { TroubledKey } from './troubled-keys.js';
 
 export type CalmPorts = Pick<
   DriverContext,
@@ -137,15 +137,15 @@ function* probeKeys(
         const request = clientNames
           .values()
           .map((client, i) => ({ client, request: requests.generateFor(client, i, { at, name }, key) }))
-          .find((one) => one.request.name === name && listRequestKeys(one.request).includes(key));
+          .find((one) => one.request.name === name && requests.isProbeOf(one.request, key));
         const completion = request && (yield request);
         if (completion === undefined) break;
-        const code = interpretProbe?.(request!.request, completion).isDeclaredRefusal
-          ? undefined
-          : completion.errorCode;
+        const isBlocked =
+          !interpretProbe?.(request!.request, completion).isDeclaredRefusal &&
+          (requests.isConflict(request!.request, completion) || isTurnedAwayCode(completion.errorCode));
         // A node may refuse for lack of funds before it looks at its locks.
         const isRefused = completion.result.result === 'refused';
-        isStuck = isConflictCode(code) || isTurnedAwayCode(code) || (isRefused && (isStuck || round > 0));
+        isStuck = isBlocked || (isRefused && (isStuck || round > 0));
         if (!isStuck) break;
       }
       if (isStuck) stuck.push(troubled);

@@ -12,7 +12,7 @@ import type { OperationCompletion, OperationRequest } from '../clients/session.j
 import { createStickyContacts, nodeAfter } from '../clients/sticky-contacts.js';
 import type { WorkloadContext } from './driver.js';
 import { periodAt } from './periods.js';
-import { createTroubledKeys, listRequestKeys, type TroubledKey } from './troubled-keys.js';
+import { createTroubledKeys, type TroubledKey, type TroubledKeyPorts } from './troubled-keys.js';
 
 /** Generates the operations of a workload, and chooses the nodes to contact. */
 export interface RequestGenerator {
@@ -34,6 +34,10 @@ export interface RequestGenerator {
   /** Returns the keys that may be stuck. `observe` updates them, and so does `observeKeys`, which does nothing else. */
   listTroubledKeys(): TroubledKey[];
   observeKeys(request: OperationRequest, completion: OperationCompletion): void;
+  /** Whether a request updates a key, so that its answer can show whether that is stuck. */
+  isProbeOf(request: OperationRequest, key: string): boolean;
+  /** Whether an update has met a conflict, and not a regular refusal. */
+  isConflict(request: OperationRequest, completion: OperationCompletion): boolean;
   /** Call when an operation has completed, so that later ones can depend on its node and its result. */
   observe(client: string, request: OperationRequest, completion: OperationCompletion): void;
   /** Whether an operation of this kind has ever succeeded at this node. */
@@ -55,7 +59,10 @@ const MAX_KEY_DRAWS = 8;
 /** The share of the draws that the operations of a contended period have in common. */
 const SHARED_DRAWS = 0.8;
 
-export function createRequestGenerator(workload: ScenarioWorkload, context: WorkloadContext): RequestGenerator {
+export function createRequestGenerator(
+  workload: ScenarioWorkload,
+  context: WorkloadContext & TroubledKeyPorts,
+): RequestGenerator {
   const { mix, amount, route, keys, crossShard } = workload;
   const { seed, nodes, accounts, placement, operations, config } = context;
   const hasNodeAccounts = areNodeAccounts(accounts, nodes);
@@ -81,7 +88,7 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
   const readerMix = reads.length > 0 ? Object.fromEntries(reads.map((name) => [name, mix[name]!])) : mix;
   const mayOverwrite = createKeyOwners(workload);
   const doubts = createDoubtBudget(workload, reads);
-  const troubled = createTroubledKeys();
+  const troubled = createTroubledKeys(context);
 
   function generate(
     client: string,
@@ -143,13 +150,15 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
         const { readOnly } = request.operation;
         const isEmpty =
           isUpdate({ do: target.name }, readOnly) && !isUpdate({ ...request.arguments, do: target.name }, readOnly);
-        const hasKey = key === undefined || listRequestKeys(request).includes(key);
+        const hasKey = key === undefined || troubled.isProbeOf(request, key);
         if ((request.at === target.at && !isEmpty && hasKey) || draws === MAX_DRAWS) return request;
       }
     },
 
     listTroubledKeys: () => troubled.list((name) => servers.get(name)),
     observeKeys: troubled.observe,
+    isProbeOf: troubled.isProbeOf,
+    isConflict: troubled.isConflict,
     hasServed: (at, name) => served.has(`${at} ${name}`),
 
     findRedirect({ at, name }, { kind, errorCode, timedOut }, tried) {

@@ -1,8 +1,11 @@
+import { isRefusedResult } from '../../../checkers/analysis/classify-reply.js';
+import { createConflictReader, hasConflictStatus } from '../../history/conflict-statuses.js';
 import { vocabularyEntryOf } from '../../history/meaning.js';
 import { isConflictCode, isTurnedAwayCode, listUpdateKeys } from '../../history/update-keys.js';
 import { isUpdate } from '../../history/updates.js';
 import { getOrCreate } from '../../support/collections.js';
 import type { OperationCompletion, OperationRequest } from '../clients/session.js';
+import type { DriverContext } from './driver.js';
 
 /** An update of one kind and one key that has failed, with no success since. */
 export interface TroubledKey {
@@ -15,24 +18,53 @@ export interface TroubledKey {
   refusers: Set<string>;
 }
 
-export function listRequestKeys({ name, operation, arguments: args }: OperationRequest): string[] {
-  return isUpdate({ ...args, do: name }, operation.readOnly)
-    ? listUpdateKeys(operation.meaning?.means ?? name, args)
-    : [];
+const meaningOfRequest = ({ name, operation }: OperationRequest) => operation.meaning?.means ?? name;
+
+const toUpdate = ({ name, operation: { meaning }, arguments: args }: OperationRequest) => ({ name, meaning, args });
+
+const isUpdateRequest = ({ name, operation, arguments: args }: OperationRequest) =>
+  isUpdate({ ...args, do: name }, operation.readOnly);
+
+function listRequestKeys(request: OperationRequest): string[] {
+  return isUpdateRequest(request) ? listUpdateKeys(meaningOfRequest(request), request.arguments) : [];
 }
 
+export type TroubledKeyPorts = Partial<Pick<DriverContext, 'config' | 'classify'>>;
+
 /** Remembers which keys a calm phase must try again. checkers/analysis/stuck-keys.ts checks the results. */
-export function createTroubledKeys() {
+export function createTroubledKeys({ config, classify }: TroubledKeyPorts) {
   const troubled = new Map<string, TroubledKey>();
   let hasConflicts = false;
+  let hasConflictStatuses = false;
+  const statuses = createConflictReader(Object(config?.balances));
+  const mayGetRegular409 = (request: OperationRequest) => statuses.interpret(toUpdate(request)) === 'maybe regular';
+
+  function isConflict(request: OperationRequest, completion: OperationCompletion): boolean {
+    const { errorCode, reply, result } = completion;
+    if (isConflictCode(errorCode)) return true;
+    if (!hasConflictStatus({ ...reply, ...result })) return false;
+    return !classify?.(request.name, completion).isDeclared && !mayGetRegular409(request);
+  }
+
   return {
-    observe(request: OperationRequest, { kind, result, errorCode }: OperationCompletion): void {
+    isConflict,
+    /** Whether the answer to a request would show that a key is stuck. */
+    isProbeOf: (request: OperationRequest, key: string): boolean =>
+      listRequestKeys(request).includes(key) && !(hasConflictStatuses && mayGetRegular409(request)),
+    observe(request: OperationRequest, completion: OperationCompletion): void {
+      if (!isUpdateRequest(request)) return;
       const { name, at } = request;
-      if (kind === 'ok' && (troubled.size === 0 || result.result === 'refused' || result.ok === false)) return;
-      if (kind === 'fail' && !isConflictCode(errorCode) && !isTurnedAwayCode(errorCode)) return;
-      hasConflicts ||= isConflictCode(errorCode);
+      const { kind, result, errorCode } = completion;
+      const isRefused = isRefusedResult(result);
+      const isServed = kind === 'ok' && !isRefused;
+      const metConflict = isConflict(request, completion);
+      if (isServed || kind === 'info') statuses.observe(toUpdate(request), isServed);
+      if (kind === 'ok' && !metConflict && (troubled.size === 0 || isRefused)) return;
+      if (kind === 'fail' && !metConflict && !isTurnedAwayCode(errorCode)) return;
+      hasConflicts ||= metConflict;
+      hasConflictStatuses ||= metConflict && !isConflictCode(errorCode);
       for (const key of listRequestKeys(request)) {
-        if (kind === 'ok') {
+        if (isServed) {
           troubled.delete(`${name} ${key}`);
           continue;
         }
@@ -43,9 +75,9 @@ export function createTroubledKeys() {
           isInDoubt: false,
           refusers: new Set<string>(),
         }));
-        if (kind === 'info') one.isInDoubt = true;
-        else if (isConflictCode(errorCode)) one.conflicts++;
-        else if (vocabularyEntryOf(request.operation.meaning?.means ?? name) !== undefined) one.refusers.add(at);
+        if (metConflict) one.conflicts++;
+        else if (kind === 'info') one.isInDoubt = true;
+        else if (vocabularyEntryOf(meaningOfRequest(request)) !== undefined) one.refusers.add(at);
       }
     },
     /**
