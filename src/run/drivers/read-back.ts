@@ -28,8 +28,8 @@ export function listReadsOfUpdate(
   }
   const account = args.account ?? (meaningOf(name) === 'transfer' ? args.to : undefined);
   return reads.flatMap((read) => {
-    const { references, feature, constants = {}, arguments: schema } = operations[read];
-    if (references !== undefined || feature !== undefined || meaningOf(read) === 'snapshot') return [];
+    const { feature, constants = {}, arguments: schema } = operations[read];
+    if (feature !== undefined || meaningOf(read) === 'snapshot') return [];
     const { properties = {} } = Object(schema);
     const subjects = Object.entries({ key: args.key, account }).filter(
       ([field, value]) => value !== undefined && field in properties && !(field in constants),
@@ -39,7 +39,24 @@ export function listReadsOfUpdate(
 }
 
 /** The latest writes are the likeliest to be missing somewhere. */
-const MAX_READS_PER_NODE = 6;
+const MAX_READS_PER_NODE = 8;
+
+/** Remembers the reads of the latest updates, each with the client that wrote last. It omits those that need an earlier result. */
+export function createLatestWrites(operations: Readonly<Record<string, ClientOperation>>, reads: readonly string[]) {
+  const independent = reads.filter((name) => operations[name].references === undefined);
+  /** In the order of the last updates. */
+  const latest = new Map<string, { read: ReadOfUpdate; writer: string }>();
+  return {
+    add(update: Pick<OperationRequest, 'name' | 'arguments'>, writer: string): void {
+      for (const read of listReadsOfUpdate(operations, independent, update)) {
+        const id = canonicalJson(read);
+        latest.delete(id);
+        latest.set(id, { read, writer });
+      }
+    },
+    list: () => [...latest.values()].slice(-MAX_READS_PER_NODE),
+  };
+}
 
 type ReadBackPorts = Pick<DriverContext, 'nodes' | 'operations' | 'clients' | 'now' | 'schedule'>;
 
@@ -48,19 +65,13 @@ export function createReadBack({ mix, route }: ScenarioWorkload, generator: Requ
   const { nodes, operations, clients } = ports;
   const { reads } = splitMix(mix, operations);
   const clientNames = [...clients.keys()];
-  /** In the order of the last updates. */
-  const latest = new Map<string, { read: ReadOfUpdate; writer: string }>();
+  const latest = createLatestWrites(operations, reads);
 
   const requests: RequestGenerator = {
     ...generator,
     observe(client, request, completion) {
       generator.observe(client, request, completion);
-      if (completion.kind === 'fail' || reads.includes(request.name)) return;
-      for (const read of listReadsOfUpdate(operations, reads, request)) {
-        const id = canonicalJson(read);
-        latest.delete(id);
-        latest.set(id, { read, writer: client });
-      }
+      if (completion.kind !== 'fail' && !reads.includes(request.name)) latest.add(request, client);
     },
   };
 
@@ -72,8 +83,8 @@ export function createReadBack({ mix, route }: ScenarioWorkload, generator: Requ
   }
 
   function readBack(done: () => void): void {
-    const planned = [...latest.values()]
-      .slice(-MAX_READS_PER_NODE)
+    const planned = latest
+      .list()
       .flatMap(({ read, writer }) => nodes.map((at, i) => ({ read, at, client: chooseReader(i, writer) })));
     // A follower would only turn away each further read, and a silent node would cost a timeout for each.
     const failed = new Set<string>();

@@ -1,7 +1,6 @@
 /** Writes the steps of an edge scenario. If the specification fixes the results, a model of the balances supplies them. */
 
-import { canonicalJson } from '../../history/json/exact-json.js';
-import { listReadsOfUpdate } from '../../run/drivers/read-back.js';
+import { createLatestWrites } from '../../run/drivers/read-back.js';
 import {
   type ClusterOptions,
   clientAt,
@@ -51,22 +50,15 @@ interface ScriptOptions {
 
 /** Replicas may still write after the reply to an update, and restarted nodes need a moment to come up. */
 export const SETTLING_TIME = '300ms';
-const MAX_READS_PER_NODE = 8;
 
 /** Returns reads of the latest keys that `calls` have written. The client of each node reads there, and so does the writer if it may move. */
 function listReadBackSteps(basis: EdgeBasis, calls: readonly EdgeCall[]): Fields[] {
   const { system, nodes, updates, mayMove } = basis;
   const reads = [...new Set([...basis.reads, ...(system.finalRead?.operations ?? [])])];
-  const latest = new Map(
-    calls
-      .filter(({ operation }) => updates.includes(operation))
-      .flatMap(({ at, operation: name, args }) =>
-        listReadsOfUpdate(system.operations, reads, { name, arguments: args }).map(
-          (read) => [canonicalJson(read), { read, writer: clientAt(basis, at) }] as const,
-        ),
-      ),
-  );
-  return [...latest.values()].slice(-MAX_READS_PER_NODE).flatMap(({ read, writer }, round) =>
+  const latest = createLatestWrites(system.operations, reads);
+  for (const { at, operation: name, args } of calls)
+    if (updates.includes(name)) latest.add({ name, arguments: args }, clientAt(basis, at));
+  return latest.list().flatMap(({ read, writer }, round) =>
     nodes.map((node) => {
       const drawn = drawCall(basis, read.name, node, { round });
       const { at, args } = routeCall(basis, { ...drawn, args: { ...drawn.args, ...read.arguments } });

@@ -1,6 +1,6 @@
 import { USER_ARGUMENT } from '../../../history/event.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
-import { listReferences } from '../../../history/references.js';
+import { listReferences, sourceOfReference } from '../../../history/references.js';
 import { listReadsOfUpdate } from '../../../run/drivers/read-back.js';
 import { listScriptedOperations } from '../../search/scripts/lone-scripts.js';
 import type { ScriptContext } from '../../search/scripts/script-context.js';
@@ -20,7 +20,8 @@ type ScriptRequest = WrittenRequest & { client: string; at: string };
 
 /**
  * Returns the reads that end a script. After a fault, a member's first request may find a dead connection, so with `hasFault` each is sent
- * twice. A read that takes an argument from an earlier result is left out, because that request may have failed.
+ * twice. A read that takes an argument from an update, as in `{from: book.id}`, asks for the latest result of it. The run skips that read if
+ * there is none.
  */
 export function scriptClosingReads(inputs: ScriptContext, entries: readonly object[], hasFault = false): object[] {
   const { operations } = inputs.pilot.definition;
@@ -42,10 +43,14 @@ export function scriptClosingReads(inputs: ScriptContext, entries: readonly obje
     );
   }
 
+  const sources = new Set([
+    ...listGivenOperations(inputs),
+    ...sent.map(operationOfRequest).filter((name) => updates.includes(name)),
+  ]);
   const wanted = sent
     .filter((request) => updates.includes(operationOfRequest(request)))
     .flatMap(listReads)
-    .filter(({ args }) => listReferences(args).length === 0);
+    .filter(({ args }) => listReferences(args).every((one) => sources.has(sourceOfReference(one))));
   const inSession = wanted.flatMap(({ read, args, update: { client, at } }) =>
     [at, ...(mayChangeMember(inputs) ? members : [])].map((member) => address(read, args, member, client)),
   );
@@ -56,6 +61,22 @@ export function scriptClosingReads(inputs: ScriptContext, entries: readonly obje
     );
   const distinct = [...new Map([...inSession, ...atEachMember].map((one) => [canonicalJson(one), one])).values()];
   return hasFault ? [...distinct, ...distinct] : distinct;
+}
+
+/** Returns a sentence for each read that no script ends with, because it takes an argument from another read. That may return nothing. */
+export function describeOmittedReads(inputs: ScriptContext): string[] {
+  const { reads } = listScriptedOperations(inputs);
+  const given = listGivenOperations(inputs);
+  return reads.flatMap((name) => {
+    const sources = (inputs.pilot.definition.operations[name].references ?? []).map(sourceOfReference);
+    const source = sources.find((one) => reads.includes(one) && !given.includes(one));
+    if (source === undefined) return [];
+    return `What "${name}" returns after a race or a fault of an update: it takes an argument from the read "${source}".`;
+  });
+}
+
+function listGivenOperations({ pilot: { given = [] } }: ScriptContext): string[] {
+  return given.map(({ operation }) => operation);
 }
 
 function listRequests(entries: readonly object[]): ScriptRequest[] {
