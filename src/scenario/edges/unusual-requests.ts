@@ -1,6 +1,7 @@
 /** Scripts of valid requests that are unusual in one way, which must not change their results. */
 
 import { UNKNOWN_FIELD } from '../../banks/system/peers.js';
+import type { System } from '../../banks/system/system.js';
 import { ERROR_CODES } from '../../history/error-codes.js';
 import { meaningOf } from '../../history/meaning.js';
 import { TX_ARGUMENT } from '../../run/clients/operation-builders.js';
@@ -35,24 +36,41 @@ const LARGE_UNIT = 10_000_000_000_001;
 /** An operation may need thousands of unique values, which must all stay below 2^53. */
 const LARGE_OFFSET = 10_000_000_001;
 
+/** In 32 bits this is 1. So it passes a test for negative balances, and even a small balance covers it. */
+const WRAPPING_AMOUNT = 2 ** 32 + 1;
 /** The first three fit into 32 bits, but their sum does not. */
-const LARGE_SUMMANDS = [2_000_000_001, 2_000_000_003, 1_000_000_007, LARGE_OFFSET];
+const LARGE_SUMMANDS = [2_000_000_001, 2_000_000_003, 1_000_000_007, LARGE_OFFSET, WRAPPING_AMOUNT];
 /** The argument of each meaning that a node adds up. */
 const SUMMED_ARGUMENTS: Readonly<Record<string, string>> = { add: 'delta', deposit: 'amount' };
 
-/** A constant, or a choice among a few values, may be all that a node accepts. So only a range of integers is exceeded. */
+/**
+ * Returns the arguments that replace those of an update, in one request each, so that a sum exceeds 32 bits. `args` are its usual ones.
+ * A constant, or a choice among a few values, may be all that a node accepts. So only a range of integers is exceeded.
+ */
+export function listLargeAmounts(system: System, operation: string, args: Fields, offset = 0): Fields[] {
+  const meaning = meaningOf(system.spec, operation);
+  const isRange = (argument: string) =>
+    Object(system.operations[operation].arguments).properties?.[argument]?.type === 'integer';
+  const summed = SUMMED_ARGUMENTS[meaning];
+  if (system.operations[operation].references !== undefined) return [];
+  if (isRange(summed)) return LARGE_SUMMANDS.map((summand) => ({ [summed]: summand + offset }));
+  if (['transfer', 'withdraw'].includes(meaning) && isRange('amount')) return [{ amount: WRAPPING_AMOUNT + offset }];
+  const [first, second] = meaning === 'post' && Array.isArray(args.legs) ? args.legs : [];
+  if (![first, second].every((leg) => Number.isInteger(leg?.change))) return [];
+  const legs = [
+    { ...first, change: -WRAPPING_AMOUNT - offset },
+    { ...second, change: WRAPPING_AMOUNT + offset },
+  ];
+  return [{ legs }];
+}
+
 function addLargeSums(basis: EdgeBasis, script: Script): void {
-  const { system, updates, contacts } = basis;
-  for (const operation of updates) {
-    const argument = SUMMED_ARGUMENTS[meaningOf(system.spec, operation)];
-    const isRange = argumentSchemasOf(basis, operation)[argument]?.type === 'integer';
-    if (!isRange || system.operations[operation].references !== undefined) continue;
-    for (const [i, at] of contacts.entries()) {
+  for (const operation of basis.updates)
+    for (const [i, at] of basis.contacts.entries()) {
       const call = drawCall(basis, operation, at, { round: 0 });
-      for (const summand of LARGE_SUMMANDS)
-        script.call({ ...call, args: { ...call.args, [argument]: summand + 2 * i } });
+      for (const amounts of listLargeAmounts(basis.system, operation, call.args, 2 * i))
+        script.call({ ...call, args: { ...call.args, ...amounts } });
     }
-  }
 }
 
 export function useLargeNumbers(basis: EdgeBasis): Edge[] {

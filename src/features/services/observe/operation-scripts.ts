@@ -1,3 +1,4 @@
+import { listLargeAmounts } from '../../../scenario/edges/unusual-requests.js';
 import { listScriptedOperations, type OperationScript } from '../../search/scripts/lone-scripts.js';
 import type { Preparation } from '../../search/scripts/script-context.js';
 import { ALL_DRAWS, chooseMembers, createScriptWriter, findCommonUser } from '../../search/scripts/script-writer.js';
@@ -55,6 +56,30 @@ export function scriptAllInTurn(inputs: ScriptInputs): OperationScript[] {
   ];
   const probe = (at: string) => updates.slice(0, 2).map((name) => request(name, at));
   return [{ name: 'in-turn', title: 'each update in turn', subjects: updates, entries, probe, writer }];
+}
+
+/** Returns a script whose sums need more than 32 bits, if an update adds up numbers. A service's initial balances are its own, and stay. */
+export function scriptLargeSums(inputs: ScriptInputs): OperationScript[] {
+  const { drawArguments, request, prepare } = createScriptWriter(inputs);
+  const [at] = chooseMembers(inputs);
+  const { definition } = inputs.pilot;
+  const withMeaning = listScriptedOperations(inputs).updates.filter((name) => definition.operations[name].meaning);
+  const amounts = withMeaning.flatMap((name) =>
+    listLargeAmounts(definition, name, drawArguments(name, at, 'c1').args).map((large) => ({ name, large })),
+  );
+  if (amounts.length === 0) return [];
+  const subjects = [...new Set(amounts.map(({ name }) => name))];
+  // The usual requests come first, so that each operation takes effect even if the service rejects large amounts.
+  const entries = [
+    ...prepare(subjects),
+    ...subjects.map((name) => request(name, at)),
+    ...amounts.map(({ name, large }) => {
+      const usual = request(name, at);
+      return { ...usual, do: { [name]: { ...Object(usual.do)[name], ...large } } };
+    }),
+    { wait: inputs.waits.last },
+  ];
+  return [{ name: 'large-numbers', title: 'large numbers', subjects, entries }];
 }
 
 /**

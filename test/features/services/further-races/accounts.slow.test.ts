@@ -1,0 +1,35 @@
+import { TESTDATA, useServiceRuns } from './run-service.js';
+
+// A key that stays locked and a sum that overflows, beside correct services that give the same statuses.
+
+const { conformWith, testWithServers } = useServiceRuns();
+
+const DEPOSIT = { in: { http: 'POST /in', means: 'deposit' } };
+const WITHDRAW = { out: { http: 'POST /out', means: 'withdraw' } };
+
+const CASES: [title: string, flaw: string, updates: object, scenario: string, code: number, report: RegExp][] = [
+  ['a locked account fails', 'locked', DEPOSIT, 'concurrent', 1, /"in" no longer works for account ann: it meets a/],
+  ['accounts that run empty pass', '', WITHDRAW, 'concurrent', 0, /1 passed/],
+  ['a sum that wraps fails', 'wraps', DEPOSIT, 'large numbers', 1, /money-conservation\//],
+  ['a debit that wraps fails', 'wraps', WITHDRAW, 'large numbers', 1, /money-conservation\//],
+  ['errors for large sums pass', 'narrow column', { ...DEPOSIT, ...WITHDRAW }, 'large numbers', 0, /1 passed/],
+];
+
+for (const [title, flaw, updates, scenario, code, report] of CASES) {
+  const system = {
+    name: 'accounts',
+    accounts: { ann: 5, bob: 5 },
+    operations: { ...updates, sheet: { http: 'GET /sheet', means: 'balances' } },
+    tolerates: { crashes: false, loss: false },
+    checks: ['money-conservation'],
+    members: {
+      command: `node ${TESTDATA}/accounts/server.cjs {host} {port.http}`,
+      ports: ['http'],
+      env: { FLAW: flaw },
+    },
+  };
+  testWithServers(system)(title, async () => {
+    const result = await conformWith(system, ['--sim', '--no-shrink', '--only', scenario]);
+    expect([result.code, result.out.replace(/\s+/g, ' ')]).toEqual([code, expect.stringMatching(report)]);
+  });
+}

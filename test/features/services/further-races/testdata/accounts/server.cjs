@@ -1,0 +1,25 @@
+// Two accounts in memory, which answer 409 if funds are lacking. FLAW selects a bug, or a limit that a correct service may have.
+
+const { createServer } = require('node:http');
+const { json } = require('node:stream/consumers');
+
+const { FLAW } = process.env;
+const [host, port] = process.argv.slice(2);
+const balances = { ann: 5, bob: 5 };
+let updates = 0;
+
+function change(account, amount) {
+  if (FLAW === 'locked' && ++updates > 5 && account === 'ann') return 409;
+  const sum = FLAW === 'wraps' ? (balances[account] + amount) | 0 : balances[account] + amount;
+  if (FLAW === 'narrow column' && Math.abs(sum) >= 2 ** 31) return 500;
+  if (sum < 0) return 409;
+  balances[account] = sum;
+  return 200;
+}
+
+createServer(async (request, response) => {
+  const { account, amount } = request.method === 'POST' ? await json(request) : {};
+  const status = account === undefined ? 200 : change(account, request.url === '/in' ? amount : -amount);
+  const body = account === undefined ? { balances } : {};
+  response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
+}).listen(Number(port), host);
