@@ -69,6 +69,7 @@ describe('a correct system passes', () => {
     const flags = [...SIMULATED, '--jobs', '1', '--first-seed', '96'];
     const { code, out: report } = await run('explore', pathOf('canteen/system.yaml'), ...flags);
     expect({ code, report }).toEqual(exiting(0, 'pass on 1 of 1 seed'));
+    expect(report).toContain('1 of 1 run had less load');
   });
 
   test('a scenario with a long quiet time', async () => {

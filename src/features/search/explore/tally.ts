@@ -26,6 +26,7 @@ import type { History } from '../../../history/history.js';
 import { MAX_SEEDS_PER_FINDING } from '../../../run/determinism.js';
 import type { RunResult } from '../../../run/result.js';
 import { EXPECTED_VERDICT } from '../../../run/scenario-obligations.js';
+import { originalSeedOf } from '../generate/smaller-runs.js';
 import {
   EMPTY_EXPLORATION_COVERAGE,
   type ExplorationCoverage,
@@ -42,6 +43,8 @@ export interface SeedTally {
   unknown: number;
   /** Runs in which few operations got an answer, or that are undecided only because they exercised too little. */
   starvedRuns: number;
+  /** Generated runs that took the place of a larger one, which was too hard for a check. */
+  smallerRuns: number;
   /** Runs in which a node sent a message to another one. */
   talkingRuns: number;
   /** Runs that met the scenario's expectation, each considered on its own. */
@@ -113,6 +116,7 @@ export function createSeedTally(): SeedTally {
   const counts = { runs: 0, pass: 0, unknown: 0, knownRuns: 0, starvedRuns: 0, talkingRuns: 0, asExpected: 0 };
   return {
     ...counts,
+    smallerRuns: 0,
     ...findings,
     covered: { ...EMPTY_EXPLORATION_COVERAGE },
     reached: {},
@@ -158,6 +162,7 @@ export function tallyRun(run: TalliedRun, { isGenerated = false } = {}): SeedTal
   const weighed = weighRun({ ...verdict, obligations, checks }, { isGenerated });
   mergeObligations(tally.obligations, weighed.obligations);
   tally.starvedRuns = Number(broken === undefined && weighed.isThin);
+  tally.smallerRuns = Number(isGenerated && originalSeedOf(seed) !== seed);
   if (verdict.verdict === 'unknown' && broken === undefined && weighed.standing !== 'partial') {
     const reason = sortObligations(obligations).find((one) => isBlocking(one) && one.cause !== 'chance');
     tally.unknown = Number(weighed.standing !== 'starved');
@@ -257,6 +262,7 @@ export function mergeTally(into: SeedTally, from: SeedTally): void {
   into.unknown += from.unknown;
   into.knownRuns += from.knownRuns;
   into.starvedRuns += from.starvedRuns;
+  into.smallerRuns += from.smallerRuns;
   into.talkingRuns += from.talkingRuns;
   into.asExpected += from.asExpected;
   for (const group of FINDING_GROUPS) mergeFindings(into[group], from[group]);

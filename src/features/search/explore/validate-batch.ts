@@ -38,6 +38,7 @@ const TALLY = closedRecord(
     unknown: COUNT,
     knownRuns: COUNT,
     starvedRuns: COUNT,
+    smallerRuns: COUNT,
     talkingRuns: COUNT,
     asExpected: COUNT,
     reached: COUNTS,

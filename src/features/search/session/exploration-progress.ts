@@ -11,6 +11,8 @@ export interface ExplorationProgress {
   unreached: string[];
   /** The runs in which the faults left too little to check. */
   starved: number;
+  /** The runs that had less load, because a check could not decide the full one. */
+  smaller: number;
   /** The kinds of fault that were planned, but affected nothing in any run. */
   neverFired: string[];
   /** The longest time for which a node or member was stopped or cut off. A pass says nothing about longer timeouts. */

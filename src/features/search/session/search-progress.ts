@@ -21,6 +21,7 @@ export function measureSearchProgress(
       .filter((name) => tally.reached[name] === 0)
       .sort(),
     starved: tally.starvedRuns,
+    smaller: tally.smallerRuns,
     longestOutageMs: tally.longestOutageMs,
     neverFired: [...new Set([...Object.keys(tally.fired), ...declared])].filter((kind) => !tally.fired[kind]).sort(),
   };
@@ -67,6 +68,11 @@ export function formatSearchProgress(
     lines.push([
       'starved',
       `${formatThousands(starved)} of ${pluralize(tally.runs, 'run')} exercised little, whatever their verdict${example}`,
+    ]);
+  if (tally.smallerRuns > 0)
+    lines.push([
+      'smaller',
+      `${formatThousands(tally.smallerRuns)} of ${pluralize(tally.runs, 'run')} had less load, because a check could not decide the full one`,
     ]);
   const unfired = isGenerated ? groupByKey(neverFired, (kind) => Object.hasOwn(tally.fired, kind)) : [];
   for (const [wasPlanned, kinds] of unfired) {

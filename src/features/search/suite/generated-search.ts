@@ -21,7 +21,13 @@ import { openExploredScenarios } from '../session/explore-target.js';
 import { chooseRuleToShrink } from '../session/shrink-failures.js';
 
 /** A search that has run, with its exit code and the failing runs that it saved. */
-export type CompletedSearch = { report: ExploreReport; code: number; failures: Report[] };
+export interface CompletedSearch {
+  report: ExploreReport;
+  code: number;
+  failures: Report[];
+  /** The number of seeds that the search has without `--for`, if that ended it earlier. */
+  usualSeeds?: number;
+}
 
 /** The search with which `conform --sim` ends, or why the system has none. */
 export type ConformanceSearch = CompletedSearch | { problem: string };
@@ -97,10 +103,11 @@ export async function searchAfterScenarios(
     // The report says which seed could not be simulated.
     if (error !== undefined && report.exploration.stop?.reason !== 'not-simulable') throw error;
     const { runs, unknown } = report.exploration.tally;
+    const isCutShort = request.for !== undefined && failedSeed === undefined && runs < seeds;
     // A few seeds need not exercise every check or fault.
-    if (request.for !== undefined && code === EXIT.undecided && runs < seeds && unknown === 0)
+    if (isCutShort && code === EXIT.undecided && unknown === 0)
       return { problem: `--for left time for ${pluralize(runs, 'seed')}, which is too few to decide.` };
-    return { report, code, failures };
+    return { report, code, failures, ...(isCutShort && { usualSeeds: seeds }) };
   } catch (error) {
     // A system file may leave its programs or its configuration to its scenarios.
     if (error instanceof UsageError) return { problem: error.message };

@@ -1,7 +1,8 @@
 import { EXIT_BY_SEARCH_OUTCOME, exitCodeOf } from '../../../app/exit-code.js';
 import { reportOnSuite } from '../../../conform/suite-report.js';
 import { toTableRow } from '../../../report/ci/tables.js';
-import { requireSearch } from './search-outcome.js';
+import { createSeedTally } from '../explore/tally.js';
+import { requireSearch, toSuiteSearch } from './search-outcome.js';
 
 test.each([
   ['not as expected', 'missed'],
@@ -12,4 +13,13 @@ test.each([
   const facts = { system: 'shop', obligations: [], search, interrupted: false };
   const report = reportOnSuite(facts, { program: ['touchstone'], again: [] })!;
   expect([exitCodeOf(report), toTableRow(report).verdict]).toEqual([EXIT_BY_SEARCH_OUTCOME[kind], verdict]);
+});
+
+test.each([
+  [undefined, 'passed 7 seeds'],
+  [100, 'passed 7 of its usual 100 seeds before the time of --for was up'],
+])('a search that usually has %s seeds has %s', (usualSeeds, result) => {
+  const outcome = { kind: 'as expected', obligations: [] };
+  const report = { outcome, exploration: { tally: { ...createSeedTally(), runs: 7 } } };
+  expect(toSuiteSearch({ report, code: 0, failures: [], usualSeeds }).result).toBe(result);
 });

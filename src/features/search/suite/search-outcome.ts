@@ -26,8 +26,11 @@ export function toSuiteSearch(search: CompletedSearch): SuiteSearch {
   };
 }
 
-function describeSearchResult({ code, report: { exploration, outcome } }: CompletedSearch): string {
-  if (code === EXIT.asExpected) return `passed ${pluralize(exploration.tally.runs, 'seed')}`;
+function describeSearchResult({ code, report: { exploration, outcome }, usualSeeds }: CompletedSearch): string {
+  const { runs } = exploration.tally;
+  if (code === EXIT.asExpected && usualSeeds !== undefined)
+    return `passed ${runs} of its usual ${usualSeeds} seeds before the time of --for was up`;
+  if (code === EXIT.asExpected) return `passed ${pluralize(runs, 'seed')}`;
   if (code === EXIT.interrupted) return 'was interrupted';
   return outcome.kind === 'undecided' ? 'is undecided' : outcome.kind === 'broken' ? 'did not complete' : 'failed';
 }

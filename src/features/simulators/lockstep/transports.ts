@@ -14,7 +14,7 @@ const NATIVE_OUTPUT = 'Native libraries do that. Use the ordinary output functio
  * returned function counts that line too. The first output for an input shows the order, unless it has waited for the disk. So a
  * later output may show it too, if the reply to `init` did not count that line.
  */
-function createSeenCorrector(): (seen: number | undefined, handling: number | undefined) => number | undefined {
+export function createSeenCorrector(): (seen: number | undefined, handling: number | undefined) => number | undefined {
   let isLate: boolean | undefined;
   let hasSkippedInit: boolean | undefined;
   let handled = 0;
