@@ -8,12 +8,13 @@ import { toOwnFields } from '../../history/rename.js';
 import { withSortedElements } from '../../history/sets.js';
 import { traitsOf } from '../../history/traits.js';
 import { groupByKey } from '../../support/collections.js';
+import type { OperationCompletion } from '../clients/session.js';
 import { ownCheckersOf } from '../open-system.js';
 import { readUntilAccepted } from './accepted-reads.js';
 import { readUntilCaughtUp } from './catch-up-reads.js';
 import type { RunComponents } from './dispatch.js';
 import { readEveryKey } from './key-reads.js';
-import type { ReadRound, RoundReader } from './read-in-rounds.js';
+import type { ReadRound, RoundReader, RoundRequest } from './read-in-rounds.js';
 import type { RunContext } from './run-context.js';
 
 /** One operation on one node. `value` is the comparable part of its result, and is absent if there was no result. */
@@ -41,6 +42,8 @@ const MAX_STANDSTILL_WITH_ERRORS = 3;
 const MAX_PATIENT_WAITS = 100;
 /** Each account is read at every node, unless that makes more requests than this. */
 const MAX_ACCOUNT_READS = 1024;
+/** Each account needs this many answers, because a transfer in doubt may take effect between the reads of its accounts. */
+const MIN_PASSES = 2;
 
 /** Returns the reader for a system's final reads. A run that has not settled gets only one round. */
 export function createRoundReader(
@@ -165,7 +168,8 @@ function readUntilAgreed(
             operations.filter((operation) => supports(node, operation)).map((operation) => ({ node, operation })),
           );
       rounds++;
-      return takeReadings(readings, previous, (result) => ({
+      const planMore = () => (isByAccount ? planMissingPasses(readings, readersOf) : []);
+      return takeReadings(readings, previous, planMore, (result) => ({
         value: comparable(result),
         isBehind:
           isComplete?.(result, clients.ended, header.accounts) === false ||
@@ -185,7 +189,6 @@ function readUntilAgreed(
   };
 }
 
-/** There are at least two passes, because a transfer in doubt may take effect between the reads of its accounts. */
 function planAccountReads(
   operation: string,
   accounts: readonly string[],
@@ -194,7 +197,7 @@ function planAccountReads(
 ): Reading[] {
   const readers = accounts.map(readersOf);
   const replicas = readers.reduce((max, { length }) => Math.max(max, length), 0);
-  const passes = Math.max(2, Math.min(replicas, Math.floor(MAX_ACCOUNT_READS / accounts.length)));
+  const passes = Math.max(MIN_PASSES, Math.min(replicas, Math.floor(MAX_ACCOUNT_READS / accounts.length)));
   return Array.from({ length: passes }, (_, pass) =>
     accounts.map((account, i) => ({
       node: readers[i]![(i + pass) % readers[i]!.length]!,
@@ -205,19 +208,47 @@ function planAccountReads(
   ).flat();
 }
 
-/** Fills in `readings`. The round has made progress if they differ from the previous ones. */
+/** If only a leader serves reads, the passes at its followers give no answers. The nodes that have answered make up for them. */
+function planMissingPasses(readings: readonly Reading[], readersOf: (account: string) => readonly string[]): Reading[] {
+  const hasAnswer = (reading: Reading) => 'value' in reading;
+  const serving = new Set(readings.filter(hasAnswer).map(({ node }) => node));
+  const pass: Reading[] = [];
+  let answers = MIN_PASSES;
+  for (const [account, own] of groupByKey(readings, (reading) => reading.account!)) {
+    const node = readersOf(account).find((reader) => serving.has(reader));
+    if (node === undefined) return [];
+    pass.push({ node, operation: own[0]!.operation, account, arguments: own[0]!.arguments! });
+    answers = Math.min(answers, own.filter(hasAnswer).length);
+  }
+  return Array.from({ length: MIN_PASSES - answers }, () => pass.map((reading) => ({ ...reading }))).flat();
+}
+
+type Interpreter = (result: Record<string, unknown>) => Pick<Reading, 'value' | 'isBehind'>;
+
+/** Fills in `readings`, and adds those of `planMore`. The round has made progress if they differ from the previous ones. */
 function* takeReadings(
-  readings: readonly Reading[],
+  readings: Reading[],
   previous: readonly Reading[],
-  interpret: (result: Record<string, unknown>) => Pick<Reading, 'value' | 'isBehind'>,
+  planMore: () => Reading[],
+  interpret: Interpreter,
 ): ReadRound {
+  yield* fillIn(readings, interpret);
+  const more = planMore();
+  yield* fillIn(more, interpret);
+  for (const reading of more) readings.push(reading);
+  return !isDeepStrictEqual(readings, previous);
+}
+
+function* fillIn(
+  readings: readonly Reading[],
+  interpret: Interpreter,
+): Generator<RoundRequest, void, OperationCompletion | undefined> {
   for (const reading of readings) {
     const { node, operation, arguments: args = {} } = reading;
     const completion = yield { node, operation, arguments: args };
     if (completion?.errorCode === ERROR_CODES.notSupported.code) reading.isUnsupported = true;
     if (completion?.kind === 'ok') Object.assign(reading, interpret(completion.result));
   }
-  return !isDeepStrictEqual(readings, previous);
 }
 
 /** Returns how long to wait for these readings to change, in multiples of `limits.quiet`, or Infinity if they must. */
