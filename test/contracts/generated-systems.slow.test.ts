@@ -22,3 +22,14 @@ for (const system of systems)
     const { wrongVerdict } = await trySystem(system);
     expect(wrongVerdict).toBeUndefined();
   });
+
+test.each([
+  ['whose followers refuse to read an account passes', 3023, 'long-run', undefined],
+  ['with decimal amounts passes', 3028, 'large-amounts', undefined],
+  ['that recognizes a retry of each operation passes', 3038, 'late-retries', undefined],
+  ['of deposits alone fails if it books a retry again', 3038, 'late-retries', 'books a retry again'],
+] as const)('a ledger %s', async (_, seed, scenario, sabotage) => {
+  const system = { ...chooseBlueprint(seed), host: 'inside' as const, sabotage };
+  const { wrongVerdict } = await trySystem(system, [`reference-edge-${scenario}`]);
+  expect(wrongVerdict).toBeUndefined();
+});

@@ -24,13 +24,13 @@ import {
 import { injectToleratedFaults } from './faults.js';
 import { listTestedOperations, rejectInvalidRequests } from './invalid-requests.js';
 import { interruptRecovery } from './restarts.js';
+import { retryLate } from './retries.js';
 import { loseReplies, repeatRequests, runLong, useOtherSize } from './unusual-loads.js';
 import {
   addUnknownFields,
   dumpLaterPage,
   queryOutcomes,
   repeatInit,
-  retryLate,
   startFromZero,
   useLargeNumbers,
   useOddIds,

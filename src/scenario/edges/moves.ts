@@ -1,6 +1,7 @@
 /** The money of a ledger: which operation moves it, which one reads it, and what a few moves leave in the accounts. */
 
 import { meaningOf } from '../../history/meaning.js';
+import { findCommonUnit } from '../../support/exact-numbers.js';
 import { argumentSchemasOf, drawCall, type EdgeBasis, type EdgeCall, type Fields, routeCall } from './basis.js';
 
 /** An amount that goes from one account to another. For a deposit or a withdrawal, one of the two is undefined. */
@@ -44,6 +45,20 @@ function sampleOwnAmounts(basis: EdgeBasis, operation: string): Fields[] {
 function measureAmount({ amount, legs }: Fields): number {
   const sizes = Array.isArray(legs) ? legs.map((leg) => Math.abs(leg?.change)) : [Number(amount)];
   return Math.max(0, ...sizes.filter(Number.isFinite));
+}
+
+/** A double keeps this many significant digits of any decimal. */
+const DOUBLE_DIGITS = 15;
+/** A node's minor unit may be finer than any amount that the system file draws. */
+const MIN_DECIMAL_PLACES = 4;
+
+/** Returns the largest sum of money that a node must keep exactly. Decimal places take digits away from it. */
+export function findLargestSum(basis: EdgeBasis): number {
+  const drawn = basis.updates.flatMap((name) => sampleOwnAmounts(basis, name)).map(measureAmount);
+  const { size } = findCommonUnit([1, ...drawn, ...Object.values(basis.balances)]);
+  if (size === 1) return Number.MAX_SAFE_INTEGER;
+  const places = Math.max(MIN_DECIMAL_PLACES, Math.ceil(-Math.log10(Number(size))));
+  return 10 ** (DOUBLE_DIGITS - places);
 }
 
 /**

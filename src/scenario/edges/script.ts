@@ -13,7 +13,7 @@ import {
   routeCall,
   withSourceOperations,
 } from './basis.js';
-import { createBalanceModel, type EdgeLedger, findLedger, type Move } from './moves.js';
+import { createBalanceModel, type EdgeLedger, findLedger, listBasicMoves, type Move } from './moves.js';
 
 interface StepOptions {
   at?: string;
@@ -126,4 +126,15 @@ export function createScript(basis: EdgeBasis, initialBalance = 10, options: Scr
       return { ...cluster, steps: [...steps, ...listReadBack(), ...listAccountReads()], ...finalState };
     },
   };
+}
+
+/** Requests the basic moves at each contact, and returns them with the results of the model. */
+export function runBasicMoves({ contacts }: EdgeBasis, ledger: EdgeLedger, script: Script, unit: number) {
+  return contacts.flatMap((at, i) =>
+    listBasicMoves(ledger, unit, i === 0 ? 't' : `${at}-t`).map((move) => ({
+      move,
+      at,
+      result: script.move(move, { at }),
+    })),
+  );
 }

@@ -12,7 +12,7 @@ import {
   findMarked,
 } from './basis.js';
 import { findLedger } from './moves.js';
-import { carriesTx } from './unusual-requests.js';
+import { carriesTx } from './retries.js';
 
 const NETWORK = { delay: { exponential: '3ms' } };
 const CLIENTS = ['c1', 'c2', 'c3'];

@@ -4,7 +4,6 @@ import { UNKNOWN_FIELD } from '../../banks/system/peers.js';
 import type { System } from '../../banks/system/system.js';
 import { ERROR_CODES } from '../../history/error-codes.js';
 import { meaningOf } from '../../history/meaning.js';
-import { TX_ARGUMENT } from '../../run/clients/operation-builders.js';
 import {
   argumentSchemasOf,
   drawCall,
@@ -16,20 +15,10 @@ import {
   listEdgeMarks,
   withSourceOperations,
 } from './basis.js';
-import { type EdgeLedger, findLedger, listBasicMoves } from './moves.js';
+import { type EdgeLedger, findLargestSum, findLedger, listBasicMoves } from './moves.js';
 import { withAndWithoutRestarts } from './restarts.js';
-import { createScript, type Script } from './script.js';
-
-/** Requests the basic moves at each contact, and returns them with the results of the model. */
-function runBasicMoves({ contacts }: EdgeBasis, ledger: EdgeLedger, script: Script, unit: number) {
-  return contacts.flatMap((at, i) =>
-    listBasicMoves(ledger, unit, i === 0 ? 't' : `${at}-t`).map((move) => ({
-      move,
-      at,
-      result: script.move(move, { at }),
-    })),
-  );
-}
+import { listTxArguments } from './retries.js';
+import { createScript, runBasicMoves, type Script } from './script.js';
 
 /** It has more digits than a float of 32 bits or `%g` keeps. */
 const LARGE_UNIT = 10_000_000_000_001;
@@ -76,8 +65,9 @@ function addLargeSums(basis: EdgeBasis, script: Script): void {
 export function useLargeNumbers(basis: EdgeBasis): Edge[] {
   const { contacts, balances } = basis;
   const ledger = findLedger(basis, { setsAmounts: true });
-  // Deposits must not take the total past 2^53.
-  const unit = Math.min(LARGE_UNIT, Math.floor(Number.MAX_SAFE_INTEGER / (30 * Object.keys(balances).length)));
+  // Deposits must not take the total past the largest sum.
+  const largestUnit = Math.floor(findLargestSum(basis) / (30 * Object.keys(balances).length));
+  const unit = Math.max(1, Math.min(LARGE_UNIT, largestUnit));
   const script = createScript(basis, 10 * unit, { ledger });
   if (ledger !== undefined) runBasicMoves(basis, ledger, script, unit);
   else {
@@ -85,7 +75,7 @@ export function useLargeNumbers(basis: EdgeBasis): Edge[] {
     addLargeSums(basis, script);
   }
   const hasLargeNumber = /\d{11}/.test(JSON.stringify(script.finish().steps));
-  if (!hasLargeNumber) return [];
+  if (ledger === undefined && !hasLargeNumber) return [];
   return withAndWithoutRestarts(basis, script, {
     name: ledger ? 'large-amounts' : 'large-numbers',
     title: ledger ? 'large amounts' : 'large numbers',
@@ -121,13 +111,6 @@ const ODD_IDS = [
   `${'long'.repeat(30)}1`,
   `${'long'.repeat(30)}2`,
 ];
-
-/** Returns the arguments of an operation that hold its transaction ID. */
-function listTxArguments(basis: EdgeBasis, operation: string): string[] {
-  return Object.entries(argumentSchemasOf(basis, operation)).flatMap(([name, schema]) =>
-    schema === TX_ARGUMENT ? name : [],
-  );
-}
 
 /** A node may parse any other text, unless the specification says that it is opaque. */
 function listOpaqueArguments(basis: EdgeBasis, operation: string): string[] {
@@ -196,30 +179,6 @@ export function addUnknownFields(basis: EdgeBasis): Edge[] {
   return [
     { name: 'unknown-fields', title: 'requests with unknown fields', comment, requirements, keys: script.finish() },
   ];
-}
-
-/** A request with a transaction ID may be retried. A system file that cannot recognize a retry has `tx: null`. */
-export function carriesTx(basis: EdgeBasis, operation: string): boolean {
-  return listTxArguments(basis, operation).length > 0;
-}
-
-/** More than a cache of 256 transactions holds. */
-const LATER_MOVES = 300;
-
-export function retryLate(basis: EdgeBasis): Edge[] {
-  const { contacts } = basis;
-  const ledger = findLedger(basis);
-  if (!ledger?.operations.every((name) => carriesTx(basis, name))) return [];
-  const requirements = findMarked(basis, 'retries');
-  const script = createScript(basis, 10_000);
-  const moves = runBasicMoves(basis, ledger, script, basis.isExact ? 1000 : 100);
-  const [from, to] = ledger.accounts;
-  for (let i = 1; i <= LATER_MOVES; i++)
-    script.move({ from, to, amount: 1 }, { at: contacts[i % contacts.length], isHurried: i < LATER_MOVES });
-  for (const { move, at } of moves) script.move(move, { at, requirement: requirements.at(-1)?.name });
-  const comment = 'Each of the first requests is repeated after hundreds of others, and still has its first result.';
-  const title = 'retries after hundreds of other requests';
-  return [{ name: 'late-retries', title, comment, requirements, keys: script.finish() }];
 }
 
 export function repeatInit(basis: EdgeBasis): Edge[] {

@@ -2,6 +2,7 @@ import { EXIT_BY_SEARCH_OUTCOME, exitCodeOf } from '../../../app/exit-code.js';
 import { reportOnSuite } from '../../../conform/suite-report.js';
 import { toTableRow } from '../../../report/ci/tables.js';
 import { createSeedTally } from '../explore/tally.js';
+import type { ExploreReport } from '../session/explore-report.js';
 import { requireSearch, toSuiteSearch } from './search-outcome.js';
 
 test.each([
@@ -20,6 +21,6 @@ test.each([
   [100, 'passed 7 of its usual 100 seeds before the time of --for was up'],
 ])('a search that usually has %s seeds has %s', (usualSeeds, result) => {
   const outcome = { kind: 'as expected', obligations: [] };
-  const report = { outcome, exploration: { tally: { ...createSeedTally(), runs: 7 } } };
+  const report = { outcome, exploration: { tally: { ...createSeedTally(), runs: 7 } } } as unknown as ExploreReport;
   expect(toSuiteSearch({ report, code: 0, failures: [], usualSeeds }).result).toBe(result);
 });

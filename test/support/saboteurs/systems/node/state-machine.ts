@@ -16,6 +16,9 @@ export function createStateMachine(system: Blueprint, balances: Record<string, n
   /** The outcome of each update, by transaction ID or else by request. */
   const outcomes = new Map<string, Outcome>();
   const hasPositions = has.positions && system.data === 'ledger' && !['causal', 'shards'].includes(architecture);
+  /** Only one kind of update has that bug, so a suite must retry each kind. */
+  const kindWithoutRetries =
+    sabotage === 'books a retry again' && system.operations.findLast(({ kind }) => !isRead(kind))!.kind;
   let updates = 0;
   let lockedKey: unknown;
 
@@ -34,7 +37,7 @@ export function createStateMachine(system: Blueprint, balances: Record<string, n
   return (command, stamp) => {
     if (isRead(command.kind)) return withPosition(execute(command, stamp, false));
     const { tx } = command.args;
-    const id = tx === undefined || sabotage === 'books a retry again' ? `request ${command.id}` : `tx ${tx}`;
+    const id = tx === undefined || command.kind === kindWithoutRetries ? `request ${command.id}` : `tx ${tx}`;
     return outcomes.getOrInsertComputed(id, () => withPosition(update(command, stamp)));
   };
 }
