@@ -1,3 +1,5 @@
+import { isMoneyOperation } from '../../../history/meaning.js';
+import { TX_ARGUMENT } from '../../../run/clients/operation-builders.js';
 import { listLargeAmounts } from '../../../scenario/edges/unusual-requests.js';
 import { listScriptedOperations, type OperationScript } from '../../search/scripts/lone-scripts.js';
 import type { Preparation } from '../../search/scripts/script-context.js';
@@ -73,13 +75,34 @@ export function scriptLargeSums(inputs: ScriptInputs): OperationScript[] {
   const entries = [
     ...prepare(subjects),
     ...subjects.map((name) => request(name, at)),
-    ...amounts.map(({ name, large }) => {
-      const usual = request(name, at);
-      return { ...usual, do: { [name]: { ...Object(usual.do)[name], ...large } } };
-    }),
+    ...amounts.map(({ name, large }) => withArguments(request(name, at), large)),
     { wait: inputs.waits.last },
   ];
   return [{ name: 'large-numbers', title: 'large numbers', subjects, entries }];
+}
+
+/**
+ * Returns a script that sends each payment with a `tx` twice in a row, and once more after the others. Only the checks of money know a
+ * step that repeats a `tx` as a retry.
+ */
+export function scriptRetries(inputs: ScriptInputs): OperationScript[] {
+  const subjects = listScriptedOperations(inputs).updates.filter((name) => {
+    const { meaning, references, arguments: schema } = inputs.pilot.definition.operations[name];
+    const isPayment = meaning !== undefined && isMoneyOperation(meaning.means ?? name);
+    return isPayment && references === undefined && Object(schema).properties?.tx === TX_ARGUMENT;
+  });
+  if (subjects.length === 0) return [];
+  // The lowest amounts leave the funds for a payment that is booked again.
+  const { request } = createScriptWriter(inputs, 0);
+  const [at] = chooseMembers(inputs);
+  const payments = subjects.map((name, i) => withArguments(request(name, at), { tx: `retried-${i + 1}` }));
+  const entries = [...payments.flatMap((one) => [one, one]), ...payments, { wait: inputs.waits.last }];
+  return [{ name: 'retries', title: 'retries with the same tx', subjects, entries }];
+}
+
+function withArguments(request: WrittenRequest, args: object): WrittenRequest {
+  const name = operationOfRequest(request);
+  return { ...request, do: { [name]: { ...Object(request.do)[name], ...args } } };
 }
 
 /**

@@ -4,7 +4,7 @@ import { hasServerGroup, whyNoProxies } from '../../clusters/setup/proxy-use.js'
 import { toDuration } from '../../search/generate/draws.js';
 import { allowForWarmUp, beginsUnavailable } from '../../search/generate/member-pilot.js';
 import { listScriptedOperations, scriptEachAlone } from '../../search/scripts/lone-scripts.js';
-import { listSentOperations, scriptAllInTurn, scriptLargeSums } from '../observe/operation-scripts.js';
+import { listSentOperations, scriptAllInTurn, scriptLargeSums, scriptRetries } from '../observe/operation-scripts.js';
 import type { ScriptRecorder } from '../observe/recordings.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';
 import { type ObservedService, observeService, type ServiceModel } from '../observe/service-model.js';
@@ -143,7 +143,7 @@ export async function deriveSuite(given: SuiteInputs, trace: ScriptTracer): Prom
 }
 
 /**
- * Writes the scenarios for the user's rules: each operation alone, all updates in turn, large sums, the races, a concurrent load, a fault at each
+ * Writes the scenarios for the user's rules: each operation alone, all updates in turn, large sums, retries, the races, a concurrent load, a fault at each
  * step, the holds, the disturbed recoveries, and the faults of each group. The steps and the holds need the `model`. `trace` serves to find
  * the recoveries, and to test that the requests of a race overlap, unless the comparison's trials show that anyway. It is absent in a dry
  * run, whose shared members have too few clients.
@@ -161,6 +161,7 @@ async function scriptForRules(
     ...scriptEachAlone(scripts),
     ...scriptAllInTurn({ ...scripts, preparations: undefined }),
     ...scriptLargeSums(scripts),
+    ...scriptRetries(scripts),
   ];
   // Each pair has one usual race, and `variants` of it with other arguments or in another state.
   const chosen = pairs.forRules.map(({ script }) => script());

@@ -6,6 +6,7 @@ const { json } = require('node:stream/consumers');
 const { FLAW } = process.env;
 const [host, port] = process.argv.slice(2);
 const balances = { ann: 5, bob: 5 };
+const statuses = new Map();
 let updates = 0;
 
 function change(account, amount) {
@@ -18,8 +19,11 @@ function change(account, amount) {
 }
 
 createServer(async (request, response) => {
-  const { account, amount } = request.method === 'POST' ? await json(request) : {};
-  const status = account === undefined ? 200 : change(account, request.url === '/in' ? amount : -amount);
+  const { account, amount, tx } = request.method === 'POST' ? await json(request) : {};
+  const isNew = account !== undefined && (!statuses.has(tx) || FLAW === 'forgets');
+  const status = isNew ? change(account, request.url === '/in' ? amount : -amount) : (statuses.get(tx) ?? 200);
+  if (isNew) statuses.set(tx, status);
+  if (isNew && FLAW === 'refuses duplicates') statuses.set(tx, 409);
   const body = account === undefined ? { balances } : {};
   response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
 }).listen(Number(port), host);
