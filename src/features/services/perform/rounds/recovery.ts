@@ -1,3 +1,4 @@
+import { hasConflictStatus } from '../../../../history/conflict-statuses.js';
 import type { TrialEvent, TrialRequest } from '../../../../history/trial-events.js';
 import { faultModelOf } from '../../../../scenario/conditions.js';
 import type { OperationStep } from '../../../../scenario/scenario.js';
@@ -9,6 +10,7 @@ import { parseStoredTime } from '../../model/stored-time.js';
 import { findSerialRuns, type Round, readTrialState } from '../controls/round.js';
 import { addSerialRun } from '../controls/round-serial-runs.js';
 import { performSample } from '../controls/samples.js';
+import { runPlan } from '../trial/planned-trials.js';
 import { runRestart, runSerially, sendUntilServed } from '../trial/reference-trials.js';
 import type { TrialTask } from '../trial/task.js';
 import { isRacePlan, type TrialPlan } from '../trial/trial-plans.js';
@@ -41,6 +43,33 @@ export function* awaitRecovery(round: Round, plan: TrialPlan): TrialTask<TrialRe
     if (attempt < TRIAL_ATTEMPTS) continue;
     // A refusal may only mean that a session was lost, so it counts as recovered. Only errors and timeouts do not.
     if (!hasFailed(request)) return undefined;
+    if (waited >= runner.pace.patience) return request;
+    const wait = Math.max(runner.pace.firstRecheck, waited);
+    waited += wait;
+    yield* runner.settle(wait);
+  }
+}
+
+const isBlocked = (request: TrialRequest) => hasFailed(request) || hasConflictStatus(Object(request.reply));
+
+/**
+ * A race or a fault may leave a lock in a member's memory, so that every later request meets a conflict. Fresh members would hide that, and
+ * it may be the very reason why they are needed. So the trial's first request is sent to its members again. Returns it if it is still
+ * blocked after `limits.patience`, and `regular` if a serial run shows that the same requests may be blocked anyway, as when sold out.
+ */
+export function* findLastingBlock(round: Round, plan: TrialPlan): TrialTask<TrialRequest | 'regular' | undefined> {
+  const { runner } = round;
+  const [first] = plan.requests;
+  if (!round.usesFreshMembers || !isBlocked(yield* sendUntilServed(runner, first))) return undefined;
+  // This covers a trial whose requests were each sent again.
+  const control = yield* runSerially(runner, [...plan.requests, ...plan.requests, first, first]);
+  if (!control.requests.every(isAcknowledged)) return 'regular';
+  // That run has replaced the members.
+  yield* runPlan(runner, plan);
+  for (let attempt = 1, waited = 0; ; attempt++) {
+    const request = yield* sendUntilServed(runner, first);
+    if (!isBlocked(request)) return undefined;
+    if (attempt < TRIAL_ATTEMPTS) continue;
     if (waited >= runner.pace.patience) return request;
     const wait = Math.max(runner.pace.firstRecheck, waited);
     waited += wait;

@@ -17,7 +17,7 @@ import type { TrialTask } from '../trial/task.js';
 import { isRacePlan, isStillPlanned, listTestedSteps, type PlannedTest, type TrialPlan } from '../trial/trial-plans.js';
 import { TrialError } from '../trial/trial-ports.js';
 import { investigate, isFailingTrial } from './follow-up.js';
-import { awaitRecovery, TRIAL_ATTEMPTS } from './recovery.js';
+import { awaitRecovery, findLastingBlock, TRIAL_ATTEMPTS } from './recovery.js';
 
 /**
  * Runs the tests of a round. A test is a named race or fault, such as "book held at UPDATE seats", with one trial for each of its plans.
@@ -61,6 +61,8 @@ export function createTestRunner(round: Round, onTest: (name: string) => void) {
   const checkedForLimit = new Set<string>();
   /** The requests that fail whenever they are repeated. Repeating one therefore cannot show whether the service has recovered. */
   const unrepeatable = new Set<OperationStep>();
+  /** The subjects whose requests may meet a conflict even if they are sent one at a time. */
+  const regularlyBlocked = new Set<string>();
 
   /** The subjects with a finding in the stored data, and not only in the replies. */
   const withWrongData = new Set<string>();
@@ -113,7 +115,7 @@ export function createTestRunner(round: Round, onTest: (name: string) => void) {
     }
     if (mayBeRateLimited(round, observations[0]) && addIfAbsent(checkedForLimit, subject))
       yield* ruleOutRateLimit(round, plan.requests);
-    if (!unrepeatable.has(plan.requests[0])) yield* requireRecovery(round, test, plan);
+    if (!unrepeatable.has(plan.requests[0])) yield* requireRecovery(round, test, plan, regularlyBlocked);
     return trial.problem === undefined;
   }
 
@@ -183,11 +185,16 @@ function* ruleOutShortTallies(round: Round, race: TrialEvent, { requests }: Tria
   if (listShort().length > 0) throw new RememberedError({ paths: listShort() });
 }
 
-/** Ends the trials with a TrialError if the request keeps failing after its fault, unless a waiver accepts the subject's findings. */
-function* requireRecovery(round: Round, test: TrialTest, plan: TrialPlan): TrialTask {
-  const failed = yield* awaitRecovery(round, plan);
-  if (failed === undefined || hasWaiver(round, subjectOf(listTestedSteps(plan)))) return;
+/** Ends the trials with a TrialError if the request keeps failing after its trial, unless a waiver accepts the subject's findings. */
+function* requireRecovery(round: Round, test: TrialTest, plan: TrialPlan, regularlyBlocked: Set<string>): TrialTask {
+  const subject = subjectOf(listTestedSteps(plan));
+  const failed =
+    (yield* awaitRecovery(round, plan)) ??
+    (regularlyBlocked.has(subject) ? undefined : yield* findLastingBlock(round, plan));
+  if (failed === 'regular') return void regularlyBlocked.add(subject);
+  if (failed === undefined || hasWaiver(round, subject)) return;
+  const trial = isRacePlan(plan) ? `the race "${subject}: ${test.name}"` : `a ${test.name}`;
   throw new TrialError(
-    `the service did not recover from a ${test.name} within limits.patience: "${failed.operation}" still ${describeTrialReply(failed)}`,
+    `the service did not recover from ${trial} within limits.patience: "${failed.operation}" still ${describeTrialReply(failed)}`,
   );
 }
