@@ -1,7 +1,9 @@
 import { type Checker, safetyRules } from '../../../../checkers/core/checker.js';
-import { createFindings, uncheckedFindings } from '../../../../checkers/core/findings.js';
+import { createFindings, type FindingsBuilder, step, uncheckedFindings } from '../../../../checkers/core/findings.js';
 import type { ComparisonFacts } from '../../../../checkers/core/verdict.js';
+import type { TrialEvent } from '../../../history/trial-events.js';
 import { groupByKey } from '../../../support/collections.js';
+import { joinWithAnd } from '../../../support/format-text.js';
 import { findWaiver, nameTrialSubject } from '../model/trials.js';
 import {
   findFinalObservation,
@@ -11,13 +13,15 @@ import {
   listDifferingTables,
   listNeededCompensations,
 } from './compare-trial.js';
+import { type FailedRequest, listFailedRequests } from './failed-requests.js';
 import { explainFinding } from './findings/explain-finding.js';
 import { JUDGMENTS, type Judgment } from './judgments/table.js';
 import { hasComparedChange, listTrialObligations } from './obligations.js';
-import { isAcknowledged, type SerialRuns } from './serial-runs.js';
+import type { SerialRuns } from './serial-runs.js';
 import type { ChangedRow } from './state/rows.js';
 import { listChangedPaths } from './state/states.js';
 import {
+  describeTrialReply,
   formatWaiver,
   hasTrials,
   listUnfaultedEarlyUpdates,
@@ -86,9 +90,17 @@ export const compare: Checker = {
         () => details,
       );
     }
+    // Without equal serial runs, a difference between two of them shows nothing.
+    const failedRequests = problem === undefined ? listFailedRequests(results.eventIndices.keys(), serial) : [];
+    const harmful = failedRequests.filter(({ isHarmful }) => isHarmful);
+    for (const [subject, [first]] of groupByKey(harmful, ({ run }) => nameTrialSubject(listOperations(run)))) {
+      const waiver = findWaiver(settings, subject);
+      if (waiver !== undefined) usedAllowWaivers.push(waiver);
+      else if (!failing.has(subject)) reportFailedRequest(findings, subject, first, results);
+    }
     // A problem of the whole run, such as equal serial runs that disagree, means that no rule may count as passed.
     if (problem !== undefined) findings.unjudged(Object.keys(compare.rules), 'vacuous', problem);
-    const notes = listNotes(results, [...failing.keys()]);
+    const notes = listNotes(results, [...failing.keys()], failedRequests);
     // `qualify` adds a note to the report, and does not change the verdict.
     for (const [kind, subjects] of Object.entries(notes))
       findings.qualify(`${COMPARISON_NOTES[kind]}: ${subjects.join(', ')}`);
@@ -122,6 +134,25 @@ export const compare: Checker = {
   },
 };
 
+const listOperations = ({ requests }: TrialEvent) => requests.map(({ operation }) => operation);
+
+function reportFailedRequest(
+  { lazyViolation }: FindingsBuilder,
+  subject: string,
+  { run, request, paths }: FailedRequest,
+  { eventIndices }: TrialResults,
+): void {
+  const { operation, outcome, events } = request;
+  const when = run.requests.length > 1 ? `After ${run.requests[0].operation}` : 'Sent alone';
+  const changed = joinWithAnd(paths);
+  const effect = outcome === 'error' ? `changed ${changed}` : `changed ${changed} exactly as a success does`;
+  lazyViolation({ rule: 'not-atomic', name: subject }, () => [
+    `${operation} failed without a fault or a concurrent request, and yet took effect. ${when}, it ${describeTrialReply(request)}, but ${effect}. If that data only records the attempt, add: ${formatWaiver('ignore', paths)}`,
+    step(`${operation} fails`, ...events),
+    step(`the state shows its change of ${changed}`, eventIndices.get(run)),
+  ]);
+}
+
 /**
  * Chooses the trial to report, which is the one that differs in the most tables. A harmless log of attempts may differ in many
  * trials, and a trial that shows a real bug differs in further tables. Among those, different requests are preferred: two equal
@@ -142,11 +173,11 @@ export const COMPARISON_NOTES: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
     Object.entries<Judgment>(JUDGMENTS).flatMap(([name, { note }]) => (note ? [[name, note]] : [])),
   ),
-  'refusal-writes': 'a refused request changed the state',
-  'refused-under-conflict': 'a request was refused or timed out because of a concurrent one',
+  'refusal-writes': 'a refused request changed that data, which is a bug unless it only records the attempt',
+  'refused-under-conflict': 'a request was refused because of a concurrent one, or gave up while that one was held',
   'failed-restore': 'a restore failed, so each trial got fresh members, which is slow',
   'fresh-members':
-    'restoring the stores did not suffice, so each trial got fresh members, which is slow. A member may keep data or stay broken after a trial, or a token of "given" may expire',
+    'restoring the stores did not suffice, so each trial got fresh members, which is slow. A member may keep data from a trial, or a token of "given" may expire',
 };
 
 /**
@@ -187,6 +218,7 @@ function listPartlyCompared({ eventIndices, serial }: TrialResults): string[] {
 function listNotes(
   { tests, eventIndices, serial, neededFreshMembers, restoreError }: TrialResults,
   failingSubjects: readonly string[],
+  failedRequests: readonly FailedRequest[],
 ): ComparisonFacts['notes'] {
   const notes: Record<string, string[]> = {};
   const add = (kind: string, subject: string) => (notes[kind] = [...new Set([...(notes[kind] ?? []), subject])]);
@@ -210,12 +242,13 @@ function listNotes(
   const serialRuns = [...eventIndices.keys()].filter(({ test }) => !test);
   for (const run of serialRuns) {
     const { requests } = run;
-    const names = requests.map(({ operation }) => operation);
+    const names = listOperations(run);
     if (requests.some(({ outcome }) => outcome === 'error'))
       add('error-in-serial-run', names.length > 1 ? nameTrialSubject(names) : names[0]);
-    const isLoneRefusal = requests.length === 1 && !isAcknowledged(requests[0]);
-    if (isLoneRefusal && serial.stateOf(run).size > 0) add('refusal-writes', names[0]);
   }
+  for (const { request, paths, isHarmful } of failedRequests)
+    if (request.outcome !== 'error' && !isHarmful)
+      add('refusal-writes', `${request.operation} in ${joinWithAnd(paths)}`);
   return notes;
 }
 

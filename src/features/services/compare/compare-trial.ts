@@ -71,12 +71,13 @@ function listCompleteOrders(requests: readonly TrialRequest[]): TrialRequest[][]
 }
 
 /**
- * Returns whether a request of this trial may stay half done until it is sent again. That is so after a fault. A hold that outlasts its
+ * Returns whether a request of this trial may stay half done until it is sent again. That is so after a fault, unless the
+ * reply says that the request was rejected, because no client repeats such a request. A hold that outlasts its
  * client is like a fault, if the server abandons the request when the connection closes. The trial then has all work of the other request,
  * and only a part of what the abandoned one does alone.
  */
 export function mayNeedRetry(trial: TrialEvent, serial: SerialRuns): boolean {
-  if (!isRaceTrial(trial)) return true;
+  if (!isRaceTrial(trial)) return !trial.requests.some(isFinalRefusal);
   const abandoned = trial.requests.find(({ outcome }) => outcome === 'timeout');
   const other = trial.requests.find(isAcknowledged);
   const [whole] = abandoned ? serial.find([abandoned]).map(serial.stateOf) : [];
@@ -91,6 +92,19 @@ export function mayNeedRetry(trial: TrialEvent, serial: SerialRuns): boolean {
       done.cells.every((cell) => usual.cells.includes(cell)) && usual.cells.some((cell) => !present.includes(cell))
     );
   });
+}
+
+/** These statuses ask the client to try again. */
+const RETRY_STATUSES = [408, 423, 425, 429];
+
+function isFinalRefusal({ outcome, reply }: TrialRequest): boolean {
+  const { status } = Object(reply);
+  return (
+    (outcome === 'refused' || outcome === 'not-found') &&
+    status >= 400 &&
+    status < 500 &&
+    !RETRY_STATUSES.includes(status)
+  );
 }
 
 /** Returns a text for each net change of a row, and for each of a cell. */

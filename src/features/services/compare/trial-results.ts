@@ -155,6 +155,12 @@ function decideTrial(
       problem: 'both requests timed out and changed nothing. Look for a deadlock, or raise limits.timeout',
       isSuspect: true,
     };
+  if (anomaly === 'refused-under-conflict' && !final.outlastsClients && final.requests.some(hasTimedOut))
+    return {
+      problem:
+        'a request got no reply and changed nothing, although the other had ended. Look for a lost wake-up, or raise limits.timeout',
+      isSuspect: true,
+    };
   // The trial has passed, or its anomaly is only a note. The remaining checks ask whether a failure can be trusted.
   if (!isSuspect) return { anomaly };
   // If a job queue still holds a job for a worker (a lease), it will deliver that job again, so the state is not final. But a hurried
@@ -165,6 +171,8 @@ function decideTrial(
     return { problem: 'it differed from the serial runs, but the run did not wait for it to recover', isSuspect };
   return { anomaly };
 }
+
+const hasTimedOut = ({ outcome }: TrialRequest) => outcome === 'timeout';
 
 function explainHeldJob({ queue: { library, leaseSetting }, table, state }: LeftJobs): string {
   const remedy =
@@ -178,7 +186,7 @@ function explainHeldJob({ queue: { library, leaseSetting }, table, state }: Left
  */
 function mayBeDeadlocked(trial: TrialEvent, serial: SerialRuns): boolean {
   const { requests, outlastsLock, outlastsClients } = trial;
-  const haveBothTimedOut = requests.length > 1 && requests.every(({ outcome }) => outcome === 'timeout');
+  const haveBothTimedOut = requests.length > 1 && requests.every(hasTimedOut);
   return haveBothTimedOut && !outlastsLock && !outlastsClients && serial.stateOf(trial).size === 0;
 }
 
