@@ -1,6 +1,6 @@
 import { formatImportedTransactions } from '../../../../../test/support/history/format-transactions.js';
 import type { History } from '../../../../history/history.js';
-import { importWarningsOf } from '../../../../history/import-notes.js';
+import { importWarningsOf, whyVerdictIsRuledOut } from '../../../../history/import-notes.js';
 import { createLogSource } from '../../../../history/logs/source.js';
 import { readJepsen } from './read.js';
 
@@ -205,4 +205,9 @@ test('accepts :read and :write, as used by the long-fork workload', () => {
     'p0 ok 0..1: w 0 1',
     'p0 ok 2..3: r 0 1, r 1 initial',
   ]);
+});
+
+test('a skipped read rules out a pass, also after a skipped write', () => {
+  const skipped = ['delete', 'read'].flatMap((f) => [op(1, 'invoke', f, '1'), op(1, 'ok', f, '1')]);
+  expect(whyVerdictIsRuledOut(edn([...APPEND, ...skipped]), 'pass')).toMatch(/^the operation :read on line 5/);
 });

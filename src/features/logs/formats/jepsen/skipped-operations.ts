@@ -1,5 +1,10 @@
 import type { History } from '../../../../history/history.js';
-import { addImportWarning, setRuledOutVerdicts, setSkippedWrite } from '../../../../history/import-notes.js';
+import {
+  addImportWarning,
+  setRuledOutVerdicts,
+  setSkippedWrite,
+  skippedWriteOf,
+} from '../../../../history/import-notes.js';
 import { type LogSource, lineNumberAt } from '../../../../history/logs/source.js';
 import { formatToken, type TokenTable } from '../../../../history/transactions/tokens.js';
 import { NO_TOKEN, type OperationMap } from './operation-map.js';
@@ -51,9 +56,8 @@ export function reportSkippedOperations(
       setRuledOutVerdicts(history, { pass });
     }
     const at = UPDATE_NAME.test(name) ? first : isReadName(name) ? undefined : firstWithArgument;
-    if (at === undefined) continue;
-    setSkippedWrite(history, `${name} on line ${lineNumberAt(source, at)}`);
-    break;
+    if (at !== undefined && skippedWriteOf(history) === undefined)
+      setSkippedWrite(history, `${name} on line ${lineNumberAt(source, at)}`);
   }
 }
 
