@@ -58,3 +58,50 @@ test('a holder whose two late grants arrive together is not accused', () => {
   const history = historyFromEvents({ spec, nodes: ['n1', 'n2', 'n3'], host: 'sim' }, timed);
   expect(mutualExclusion.check(history, {}).violations).toEqual([]);
 });
+
+type Step = [to: string, type: string, body: object, fate?: 'lost'] | [holder: string, token: number];
+
+/** Takes a step every 2 s: n1 sends a message, which arrives at once, or a holder enters and leaves. `late` holds one back until `arrives`. */
+function checkSteps(...steps: (Step | { late: Step } | 'arrives')[]): string {
+  const deliveries: object[] = [];
+  let seq = 0;
+  const events = steps.flatMap((one, i) => {
+    const stamp = (own: object[]) => own.map((event) => ({ ...event, t: 2e9 * i }));
+    if (one === 'arrives') return stamp(deliveries.splice(0));
+    const [node, type, body, fate] = 'late' in one ? one.late : one;
+    if (typeof type === 'number')
+      return stamp(['enter', 'leave'].map((k) => ({ v: 'node', k, node, body: `{"token":${type}}` })));
+    const send = { v: 'relay', k: 'send', node: 'n1', seq: ++seq, to: node, type, body: JSON.stringify(body) };
+    const end = { v: 'relay', k: 'deliver', node, from: 'n1', fromSeq: seq };
+    if ('late' in one) deliveries.push(end);
+    return stamp('late' in one ? [send] : [send, fate === undefined ? end : { ...end, k: 'drop', why: 'loss' }]);
+  });
+  const section = { enter: 'enter', leave: 'leave', lease: '1s', token: 'token' };
+  const spec = { ...minimalHeader().spec, open: true as const, mutualExclusion: section };
+  const history = historyFromEvents({ spec, nodes: ['n1', 'n2', 'n3'], host: 'sim' }, events as HandWrittenEvent[]);
+  const { violations, unjudged = [] } = mutualExclusion.check(history, {});
+  return violations.length > 0 ? 'fail' : unjudged.some(({ rule }) => rule === 'token') ? 'unknown' : 'pass';
+}
+
+const grant = (to: string, fence: number, fate?: 'lost'): Step => [to, 'grant', { fence }, fate];
+const beat = (to: string, round: number): Step => [to, 'beat', { round }];
+const turn = (to: string, token: number): Step[] => [grant(to, token), [to, token]];
+
+test('a heartbeat whose round equals a token does not make its grant look new', () => {
+  const start = [...turn('n2', 1), ...turn('n3', 2)];
+  expect(checkSteps(...start, { late: grant('n2', 3) }, ...turn('n3', 4), 'arrives', beat('n2', 3), ['n2', 3])).toBe(
+    'pass',
+  );
+});
+
+test.each([undefined, 'lost'] as const)('nor does a second copy of the grant, if the first is %s', (fate) => {
+  expect(checkSteps(grant('n2', 1, fate), ...turn('n3', 2), ...turn('n2', 1))).toBe('pass');
+});
+
+test('an early heartbeat does not excuse a token that was granted too late', () => {
+  expect(checkSteps(beat('n2', 1), ...turn('n3', 2), ...turn('n2', 1))).toBe('fail');
+});
+
+test('nor one that its holder made up', () => {
+  expect(checkSteps(beat('n2', 1), beat('n2', 7), beat('n3', 7), ['n3', 2], ['n2', 1])).toBe('unknown');
+});

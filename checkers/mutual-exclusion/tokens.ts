@@ -8,7 +8,7 @@ import { formatIncarnation, nodeAt } from '../analysis/incarnations.js';
 import { isAdapterEvent, mayBeReordered } from '../analysis/member-order.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
 import { type FindingsBuilder, step } from '../core/findings.js';
-import { createGrantFinder } from './grants.js';
+import { createGrantFinder, listCarriers, type TokenNeed } from './grants.js';
 import { formatLock, lockAt } from './sections.js';
 
 /**
@@ -69,21 +69,42 @@ export function isFencedEvent(history: History, row: number): boolean {
   return fencedEventsOf(history).has(row);
 }
 
-/** The entries into the critical section, each with the send of the message that granted its token, if there is one. */
-const entriesOf = oncePerHistory((history): (TokenUse & { grant: number | undefined })[] => {
-  const { token, enter } = history.header.spec.mutualExclusion!;
-  if (token === undefined) return [];
-  const findGrant = createGrantFinder(history);
-  const previous = new Map<string, TokenUse & { grant: number | undefined }>();
-  return readUses(history, [enter]).map((use) => {
-    const own = previous.get(`${use.node} ${use.lock}`);
+interface Entry extends TokenUse {
+  /** The send of the message that granted its token, if there is one. */
+  grant: number | undefined;
+  /** True if that message may have had the token's number by chance. */
+  isGuessed: boolean;
+}
+
+/** Lists the entries whose token differs from their holder's previous one. */
+function listNewTokens(uses: readonly TokenUse[]): TokenNeed[] {
+  const previous = new Map<string, TokenUse>();
+  return uses.flatMap((use) => {
+    const { row, token, node, lock } = use;
+    const own = previous.get(`${node} ${lock}`);
+    previous.set(`${node} ${lock}`, use);
+    return token === undefined || token === own?.token ? [] : { row, token, since: own?.row ?? -1 };
+  });
+}
+
+/** The entries into the critical section. */
+const entriesOf = oncePerHistory((history): Entry[] => {
+  const { token: field, enter } = history.header.spec.mutualExclusion!;
+  if (field === undefined) return [];
+  const uses = readUses(history, [enter]);
+  const findGrant = createGrantFinder(history, listNewTokens(uses));
+  const previous = new Map<string, Entry>();
+  function addGrant(use: TokenUse, own: Entry | undefined): Entry {
+    const { row, token } = use;
+    if (own !== undefined && token === own.token) return { ...own, row };
     // Several grants may arrive together, before the holder enters with the first.
-    const since = own?.grant ?? own?.row;
-    const found =
-      use.token === undefined || use.token === own?.token ? undefined : findGrant(use.row, use.token, since);
+    const found = token === undefined ? undefined : findGrant({ row, token, since: own?.grant ?? own?.row ?? -1 });
     // One message grants one token.
-    const grant = found === own?.grant ? undefined : found;
-    const entry = { ...use, grant: use.token === own?.token ? own?.grant : grant };
+    const grant = found?.send === own?.grant ? undefined : found;
+    return { ...use, grant: grant?.send, isGuessed: grant?.isGuessed ?? false };
+  }
+  return uses.map((use) => {
+    const entry = addGrant(use, previous.get(`${use.node} ${use.lock}`));
     previous.set(`${use.node} ${use.lock}`, entry);
     return entry;
   });
@@ -98,11 +119,12 @@ export interface LateEntry {
 /** The late entries, by their events. */
 export const lateEntriesOf = oncePerHistory((history): ReadonlyMap<number, LateEntry> => {
   const late = new Map<number, LateEntry>();
-  const latest = new Map<string, TokenUse & { grant: number | undefined }>();
+  const latest = new Map<string, Entry>();
   for (const entry of entriesOf(history)) {
     const { row, lock, token, grant = Infinity } = entry;
     const before = latest.get(lock);
-    if (before !== undefined && token! < before.token! && grant < (before.grant ?? before.row))
+    const replacedAt = before?.isGuessed ? before.row : (before?.grant ?? before?.row);
+    if (before !== undefined && token! < before.token! && grant < replacedAt!)
       late.set(row, { grant, replaced: before.row });
     else if (token !== undefined) latest.set(lock, entry);
   }
@@ -123,7 +145,11 @@ export function checkTokens(findings: FindingsBuilder, spec: MutualExclusionSpec
   const latest = new Map<string, TokenUse>();
   const reported = new Set<number>();
   for (const use of entriesOf(history)) {
-    if (lateEntriesOf(history).has(use.row)) continue;
+    if (lateEntriesOf(history).has(use.row)) {
+      if (use.isGuessed)
+        findings.unjudged('token', 'ambiguous', describeGuessedGrant(spec, use), 'unstated-assumption');
+      continue;
+    }
     const before = latest.get(use.lock);
     if (use.token === undefined) {
       findings.unjudged('token', 'unsupported', `the field "${spec.token}" of event ${use.row} is not a number`);
@@ -144,13 +170,16 @@ export function checkTokens(findings: FindingsBuilder, spec: MutualExclusionSpec
   checkResources(findings, spec);
 }
 
+function describeGuessedGrant({ token: field }: MutualExclusionSpec, { node, token, row, grant }: Entry): string {
+  return `${node} entered with ${field} ${token} after a holder with a higher one (event ${row}). That is right only if event ${grant} granted it, which may have that number by chance. Send each token in a field that holds nothing else`;
+}
+
 /** A node that has not got its tokens from elsewhere must grant them in ascending order, and each to one holder. */
 function checkGrants({ history, violation }: FindingsBuilder, spec: MutualExclusionSpec, reported: Set<number>): void {
   const granted = entriesOf(history)
-    .filter(({ grant }) => grant !== undefined)
+    .filter(({ grant, isGuessed }) => grant !== undefined && !isGuessed)
     .sort((a, b) => a.grant! - b.grant!);
   const latest = new Map<string, (typeof granted)[number]>();
-  let findGrant: ReturnType<typeof createGrantFinder> | undefined;
   for (const entry of granted) {
     const grantor = nodeAt(history, entry.grant!);
     const before = latest.get(`${grantor} ${entry.lock}`) ?? entry;
@@ -162,7 +191,7 @@ function checkGrants({ history, violation }: FindingsBuilder, spec: MutualExclus
       reported.has(before.row)
     )
       continue;
-    if ((findGrant ??= createGrantFinder(history))(entry.grant!, entry.token!) !== undefined) continue;
+    if (listCarriers(history, { row: entry.grant!, token: entry.token!, since: -1 }).length > 0) continue;
     violation(
       'token',
       `${grantor} granted the critical section${formatLock(entry)} to ${entry.node} with ${spec.token} ${entry.token}, after it had granted ${before.token} to ${before.node}. A fencing token must grow from holder to holder.`,
