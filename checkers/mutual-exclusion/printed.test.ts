@@ -181,6 +181,11 @@ testMemberCases(mutualExclusion, 'printed', [
     inTimeOrder(lines('n1', 0, 'enter leave leave leave'), printed('n2', 12, 18)),
     /^pass the pattern for "leave" .* only the first of them counts$/,
   ],
+  [
+    'a leave that is repeated only once may lack its enter',
+    lines('n1', 0, 'enter leave enter leave leave'),
+    /^unknown no printed line shows that n1 entered the critical section that it left at event 4/,
+  ],
   ['both may be repeated', lines('n1', 0, 'enter enter leave leave enter'), /^pass .*"enter".*"leave"/],
   [
     'an enter that is repeated only once may lack its leave',

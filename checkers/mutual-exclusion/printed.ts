@@ -48,17 +48,21 @@ export function findRepeatedLines(
   ];
   const runsByUser = users.map((own) => splitIntoRuns(own.filter((line) => kindOf(line) !== request)));
   // The end of the history may cut a member's last run short.
-  const enters = runsByUser.flatMap((runs) => runs.slice(0, -1)).filter(([line]) => kindOf(line) === enter);
-  const isAlwaysRepeated = enters.every(({ length }) => length > 1);
+  const wholeRuns = runsByUser.flatMap((runs) => runs.slice(0, -1));
+  const [isEnterAlwaysRepeated, isLeaveAlwaysRepeated] = [enter, leave].map((kind) =>
+    wholeRuns.every((run) => kindOf(run[0]) !== kind || run.length > 1),
+  );
   for (const [i, runs] of runsByUser.entries()) {
     const ofKind = (kind: string | undefined) => users[i].filter((line) => kindOf(line) === kind);
     // Each enter has its leave, so repeated enters are threads of one member that were inside together.
-    const isBalanced = ofKind(enter).length === ofKind(leave).length && !isAlwaysRepeated;
+    const isBalanced = ofKind(enter).length === ofKind(leave).length && !isEnterAlwaysRepeated;
     for (const run of isBalanced ? [] : runs) {
       if (kindOf(run[0]) === leave) skip(run.slice(1), 'first');
       else skip(run.slice(0, -1), 'last');
-      if (kindOf(run[0]) === enter && run.length > 1 && !isAlwaysRepeated)
+      if (kindOf(run[0]) === enter && run.length > 1 && !isEnterAlwaysRepeated)
         unjudged('physical-overlap', 'ambiguous', describeUnreadLeave(run[0].member, run[0].row));
+      if (kindOf(run[0]) === leave && run.length > 1 && !isLeaveAlwaysRepeated)
+        unjudged('physical-overlap', 'ambiguous', describeUnreadEnter(run[1]));
     }
     const entered = ofKind(enter).filter(({ row }) => !skipped.has(row)).length;
     for (const run of ofKind(request).length >= 2 * entered ? splitIntoRuns(users[i]) : [])
@@ -74,6 +78,10 @@ function splitIntoRuns(events: readonly MemberEvent[]): MemberEvent[][] {
     if (runs.length > 0 && kindOf(runs.at(-1)![0]) === kindOf(event)) runs.at(-1)!.push(event);
     else runs.push([event]);
   return runs;
+}
+
+function describeUnreadEnter({ member, row }: MemberEvent): string {
+  return `no printed line shows that ${member} entered the critical section that it left at event ${row}. Either it skipped the lock, or it can enter in another way. Match that line too`;
 }
 
 export function describeUnreadLeave(member: string, row: number): string {
