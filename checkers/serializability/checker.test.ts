@@ -96,7 +96,7 @@ test('a read of an empty key is an observation only if another transaction write
 });
 
 test('a pass of registers at read-uncommitted says that G0 can go unnoticed', () => {
-  const calls = 'c1 txn [["w","x",1],["w","y",1]]; c2 txn [["w","x",2],["w","y",2]]; c3 txn [["r","x",1],["r","y",2]]';
+  const calls = 'c1 txn [["w","x",1],["w","y",1]]; c2 txn [["w","x",2],["w","y",2]]; c3 txn [["r","x",2],["r","y",2]]';
   const history = historyOfStoreCalls(parseStoreCalls(calls));
   const { verdict, coverage } = runChecker(serializability, history, { level: 'read-uncommitted' });
   expect([verdict, coverage.assumptions]).toEqual(['pass', [expect.stringContaining('G0 can go unnoticed')]]);

@@ -108,12 +108,19 @@ function checkRegisters(transactions: Transactions, budget: SearchBudget, writes
   const index = indexReadsFrom(transactions);
   const anomalies = index.directAnomalies.filter(({ rule }) => FORBIDDEN.includes(rule));
   const overwrites = findOverwrites(index);
-  const graphOf = (edges: readonly DependencyEdge[]) =>
+  const graphOf = (edges: readonly WriteOrder[]) =>
     buildDependencyGraph(count, count, (edge) => {
       for (const { from, to } of edges) edge(from, to, EDGE_TYPE.ww);
     });
-  if (findStronglyConnected(graphOf(overwrites), EDGE_TYPE.ww, budget).length === 0)
-    return { anomalies, warnings: ['reads of registers show little of the version order, so G0 can go unnoticed'] };
+  const hasCycle = (edges: readonly WriteOrder[]) =>
+    findStronglyConnected(graphOf(edges), EDGE_TYPE.ww, budget).length > 0;
+  if (!hasCycle(overwrites)) {
+    if (!hasCycle(findFinalOverwrites(index)))
+      return { anomalies, warnings: ['reads of registers show little of the version order, so G0 can go unnoticed'] };
+    const why =
+      "the last reads mix the writes of transactions that wrote the same keys, which is a cycle (G0) unless those reads are stale. Append to lists instead of writing registers, because a list shows its writes' order";
+    return { anomalies, unknown: { reason: 'ambiguous', why } };
+  }
 
   const certain = overwrites.filter(({ from, to }) => outcome[from] === TX_OUTCOME.ok && outcome[to] === TX_OUTCOME.ok);
   const found = writesFollowReads ? findShortestCycle(graphOf(certain), { mask: EDGE_TYPE.ww }, { budget }) : undefined;
@@ -126,6 +133,26 @@ function checkRegisters(transactions: Transactions, budget: SearchBudget, writes
     (t, i) => certain.find(({ from, to }) => from === t && to === vertices[(i + 1) % vertices.length])!,
   );
   return { anomalies: [...anomalies, { rule: 'G0', cycle }] };
+}
+
+type WriteOrder = Pick<DependencyEdge, 'from' | 'to'>;
+
+/** Returns an edge from each committed writer of a key to the one whose value the key's last read returned, after all writes had ended. */
+function findFinalOverwrites({ log, readFirst, readOp, readFrom, writeFirst, writeOp }: ReadsFromIndex): WriteOrder[] {
+  const { count, key, outcome, invoked, completed, hasRealTime } = log;
+  if (!hasRealTime) return [];
+  const writers = Array.from({ length: log.keys }, (): number[] => []);
+  const lastReads = new Map<number, { reader: number; writer: number }>();
+  for (let t = 0; t < count; t++) {
+    if (outcome[t] !== TX_OUTCOME.ok) continue;
+    for (const op of writeOp.subarray(writeFirst[t], writeFirst[t + 1])) writers[key[op]!]!.push(t);
+    for (let at = readFirst[t]!; at < readFirst[t + 1]!; at++)
+      lastReads.set(key[readOp[at]!]!, { reader: t, writer: readFrom[at]! });
+  }
+  return [...lastReads].flatMap(([k, { reader, writer }]) => {
+    const isFinal = writers[k]!.includes(writer) && writers[k]!.every((t) => completed[t]! < invoked[reader]!);
+    return isFinal ? writers[k]!.filter((t) => t !== writer).map((from) => ({ from, to: writer })) : [];
+  });
 }
 
 /** Returns a ww edge for each transaction that read another's version of a key and then wrote the key. */
