@@ -228,7 +228,7 @@ test.each<[string, Report[], RegExp]>([
   ['the same in printed lines', snapshot(0, 7, 5), /^fail channel/],
   ['the same without messages', withoutMessages(snapshot(0)), /^fail total/],
   ['a right total without messages', withoutMessages(snapshot(3)), /^pass .*by their totals/],
-  ['a state that is printed before its marker', recordingFirst(snapshot(3, 7, 5)), /^pass .*by their totals/],
+  ['a state that is printed before its marker', recordingFirst(snapshot(3, 7, 5)), /^pass$/],
   ['a state without a balance', snapshot(3).with(1, [1, 'n1', 'record', { snapshot: 1 }]), /^unknown .*'balance'/],
 ])('snapshots: %s', (_, reports, expected) => {
   expect(check('snapshot-consistency', reports, {}, ['n1', 'n2'])).toMatch(expected);

@@ -2,6 +2,9 @@
 
 import type { Header } from '../../src/history/header.js';
 import { type HandWrittenEvent, historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
+import { type MemberReport, memberHistoryOf } from '../../test/support/checkers/member-histories.js';
+import { writtenSection } from '../../test/support/checkers/section-reports.js';
+import { historyOfStoreCalls, parseStoreCalls } from '../../test/support/checkers/store-histories.js';
 import { CHECKERS } from '../registry.js';
 import { runChecker } from './run-checker.js';
 
@@ -18,6 +21,16 @@ function check(checker: string, spec: object, events: object[], header: Partial<
 }
 
 const event = (node: string, k: string, fields: object) => ({ v: 'node', k, node, body: JSON.stringify(fields) });
+
+const call = (node: string, args: object, result: object) => [
+  { v: 'client', k: 'invoke', node, body: JSON.stringify(args) },
+  { v: 'client', k: 'ok', node, body: JSON.stringify(result) },
+];
+
+function checkMembers(checker: string, reports: MemberReport[], spec: object = {}): string {
+  const { verdict, why = '' } = runChecker(CHECKERS[checker], memberHistoryOf(reports, spec, { scenario: null }));
+  return `${verdict} ${why}`.trim();
+}
 
 test('a replica without blocks leaves the hash chain undecided once the system has settled', () => {
   const spec = { hashChain: { append: 'block', profile: 'opaque' } };
@@ -65,10 +78,6 @@ test('a node without order evidence cannot ignore the clock of a message that it
 test.each(['value', 'messages'])(
   'replicas are compared by the "%s" of reads that another check interprets',
   (field) => {
-    const call = (node: string, args: object, result: object) => [
-      { v: 'client', k: 'invoke', node, body: JSON.stringify(args) },
-      { v: 'client', k: 'ok', node, body: JSON.stringify(result) },
-    ];
     const checkWith = (elements: number[]) => {
       const round = [
         { v: 'run', k: 'settled' },
@@ -91,3 +100,58 @@ test.each(['value', 'messages'])(
     expect([checkWith([2, 1]), checkWith([1])]).toEqual(['pass', 'fail']);
   },
 );
+
+test('a member that waits for the lock while others keep taking it is undecided once the run has given up on it', () => {
+  const checkAfter = (seconds: number) => {
+    const turns = Array.from({ length: seconds }, (_, i) => 1000 * i + 1).flatMap((ms): MemberReport[] => [
+      [ms, 'n2', 'request'],
+      ...writtenSection('n2', ms, ms + 500),
+    ]);
+    const reports: MemberReport[] = [[0, 'n1', 'request'], ...turns, [1000 * seconds, '', 'settled']];
+    const mutualExclusion = { request: 'request', enter: 'enter', leave: 'leave' };
+    return checkMembers('mutual-exclusion', reports, { mutualExclusion });
+  };
+  expect(checkAfter(3)).toBe('pass');
+  expect(checkAfter(31)).toMatch(/^unknown n1 was still waiting for the critical section .* raise limits.settle$/);
+});
+
+test('a member that drops an acknowledged transfer is undecided in a short run', () => {
+  const transfer = (ms: number, tx: string, members: string[]): MemberReport[] => [
+    [ms, 'n1', 'invoke', { do: 'transfer', tx, from: 'n1', to: 'n2', amount: 1 }],
+    ...members.flatMap((member): MemberReport[] => [
+      [ms, member, 'post', { tx, account: 'n1', change: -1 }],
+      [ms, member, 'post', { tx, account: 'n2', change: 1 }],
+    ]),
+    [ms, 'n1', 'ok', { result: 'applied' }],
+  ];
+  const checkWith = (members: string[]) =>
+    checkMembers(
+      'exactly-once',
+      [...transfer(1, 't1', ['n1', 'n2']), ...transfer(2, 't2', members), [600, '', 'settled']],
+      { postings: { post: 'post' }, transit: undefined },
+    );
+  expect(checkWith(['n1', 'n2'])).toBe('pass');
+  expect(checkWith(['n1'])).toMatch(/^unknown t2 was not applied everywhere when the run ended/);
+});
+
+test('replicas whose final reads differ and keep changing are undecided', () => {
+  const round = (value: number) => [
+    { v: 'run', k: 'settled' },
+    ...call('harness', { do: 'journal', at: 'n1' }, { value: 0 }),
+    ...call('harness', { do: 'journal', at: 'n2' }, { value }),
+  ];
+  const events = [{ v: 'run', k: 'healed' }, ...round(1), ...round(2)];
+  const header = { scenario: null, custom: { operations: ['journal'], checkers: [] } };
+  expect(check('replica-agreement', { observation: 'balance-only', open: true }, events, header)).toMatch(
+    /^unknown .* the results were still changing/,
+  );
+});
+
+test('registers that end with a mix of two transactions are undecided at read-uncommitted', () => {
+  const checkFinal = (x: number, y: number) => {
+    const calls = `c1 txn& [["w","x",1],["w","y",1]]; c2 txn [["w","x",2],["w","y",2]]; c3 txn [["r","x",${x}],["r","y",${y}]]`;
+    const history = historyOfStoreCalls(parseStoreCalls(calls));
+    return runChecker(CHECKERS.serializability, history, { level: 'read-uncommitted' }).verdict;
+  };
+  expect([checkFinal(1, 1), checkFinal(2, 2), checkFinal(1, 2)]).toEqual(['pass', 'pass', 'unknown']);
+});

@@ -18,7 +18,7 @@ import type { Checker, Findings, TimeBudget } from './checker.js';
 import { adviseOnIdleCheck, withoutHazard } from './exercise/hazards.js';
 import { checkWithMemberEvents } from './member-evidence.js';
 import { quotePrintedException } from './member-output.js';
-import type { UncheckedRule, UnknownReason, Verdict } from './verdict.js';
+import type { UncheckedCode, UncheckedRule, UnknownReason, Verdict } from './verdict.js';
 
 /**
  * Runs one checker and derives its verdict. Any violation is a fail, even if other rules were not checked. A pass
@@ -86,7 +86,7 @@ const BLOCKING_REASONS: readonly UnknownReason[] = ['broken-checker', 'missing-c
 
 function whyUnknown(checker: Checker, history: History, findings: Findings): Undecided | undefined {
   const { counts, unjudged = [], needs = checker.needs } = findings;
-  const decisive = unjudged.filter(({ rule }) => isDecisive(checker, rule));
+  const decisive = unjudged.filter((unchecked) => isDecisive(checker, unchecked));
   const blocking = decisive.find(({ reason }) => BLOCKING_REASONS.includes(reason));
   if (blocking !== undefined) return { reason: blocking.reason, cause: blocking };
   if (history.ending === 'torn') {
@@ -107,10 +107,13 @@ function isUnreadOutput({ tool }: Header, reason: UnknownReason | undefined): bo
   return tool === 'output' && reason === 'incomplete-history';
 }
 
-/** Returns true if a pass depends on this rule: it is a safety rule, or the checker has only liveness rules. */
-function isDecisive(checker: Checker, rule: string): boolean {
+/**
+ * Returns true if a pass depends on this rule: it is a safety rule, the checker has only liveness rules, or the run ended in a state
+ * that violates the rule if it lasts.
+ */
+function isDecisive(checker: Checker, { rule, code }: UncheckedRule): boolean {
   const hasSafety = Object.values(checker.rules).some((r) => r.kind === 'safety');
-  return !hasSafety || checker.rules[rule]?.kind === 'safety';
+  return !hasSafety || code === 'unfinished' || checker.rules[rule]?.kind === 'safety';
 }
 
 export const HISTORY_TRUNCATED = 'the history is truncated';
@@ -136,6 +139,13 @@ export function isRemedyFutile(history: History, reason: UnknownReason): boolean
   return (unsettled >= 0 && history.why(unsettled) !== '') || quotePrintedException(history) !== undefined;
 }
 
+/** Whether the reason of an unchecked rule already says what to change. */
+export function explainsOwnRemedy(code: UncheckedCode | undefined): boolean {
+  return (
+    code === 'unstated-assumption' || code === 'long-queue' || code === 'too-many-choices' || code === 'unfinished'
+  );
+}
+
 export const UNTOLERATED_FAULT_REMEDY =
   'if the system is meant to survive such faults, list them under "tolerates" in its system file; otherwise remove them';
 
@@ -156,7 +166,7 @@ function remedyFor(
   // Its `why` says what the output must show.
   if (isUnreadOutput(header, reason)) return undefined;
   if (reason === 'incomplete-history' && history.ending === 'torn') return 'check a complete copy, or run again';
-  if (code === 'only-errors' || isRemedyFutile(history, reason)) return undefined;
+  if (code === 'only-errors' || code === 'unfinished' || isRemedyFutile(history, reason)) return undefined;
   if (host === 'import' && code === 'not-settled') return 'add the event {"v":"run","k":"settled"} before the dumps';
   if (code === 'untolerated-fault') return UNTOLERATED_FAULT_REMEDY;
   if (code === 'memory-limit') return 'use a history with fewer concurrent clients or fewer timeouts';
@@ -165,7 +175,7 @@ function remedyFor(
   if (reason === 'bad-evidence') return undefined;
   if (spec.evidence?.[name] !== undefined) return `this could be checked if ${spec.evidence[name]}`;
   // No evidence is missing if the reason names the flag that resolves it.
-  if (code === 'unstated-assumption' || code === 'long-queue' || code === 'too-many-choices') return undefined;
+  if (explainsOwnRemedy(code)) return undefined;
   if (reason === 'unsupported' && misplaced && hasEndedBeforeWorkload(history))
     return REMEDY_BY_REASON['incomplete-history'];
   if (reason === 'unsupported' && misplaced && !traitsOf(spec).hasStrictEnvelopes) return undefined;

@@ -146,6 +146,7 @@ export const UNCHECKED_CODES = [
   'idle-rule',
   'long-queue',
   'too-many-choices',
+  'unfinished',
 ] as const;
 
 /** Whether a check gave up on a search, which a smaller history would let it finish. */

@@ -14,7 +14,7 @@ import { blameSystemFile, createFindings, extendFindings, step, unsupportedFindi
 import { whyNoFinalState } from '../core/preconditions.js';
 import { findMissedContention } from './contention.js';
 import { checkLeases } from './leases.js';
-import { mayHaveEntered, mayNeedNoLock, showsAllCausality, UNKNOWN_SERVER } from './members.js';
+import { describeStarvation, mayHaveEntered, mayNeedNoLock, showsAllCausality, UNKNOWN_SERVER } from './members.js';
 import { checkPhysicalOverlaps, requestSteps } from './physical-overlap.js';
 import { describeUnreadLeave, findRepeatedLines, mayHaveFinishedUnread, type SectionOverlap } from './printed.js';
 import { createReplyTracker } from './replies.js';
@@ -308,11 +308,14 @@ function checkStuck({ history, reader, unreported, lazyViolation, unjudged, qual
   );
   const notFinal = whyNoFinalState(history);
   if (notFinal !== undefined) unjudged('stuck', ...notFinal);
-  for (const { process, requested, entered, request } of notFinal === undefined ? outstanding : []) {
+  for (const section of notFinal === undefined ? outstanding : []) {
+    const { process, requested, entered, request } = section;
     if ((entered ?? requested!) > settled || !isAlive(history, process)) continue;
     const node = formatIncarnation(history, process);
     const warning = warnStillActive(history, settled, 'a member wanted or held the lock');
-    if (warning !== undefined) qualify(warning);
+    const starvation = warning === undefined ? undefined : describeStarvation(history, section, reader.sections);
+    if (starvation !== undefined) unjudged('stuck', 'incomplete-history', starvation, 'unfinished');
+    else if (warning !== undefined) qualify(warning);
     else if (mayHaveFinishedUnread(history, entered ?? requested!))
       unjudged('stuck', 'ambiguous', describeUnreadLeave(node, entered ?? requested!));
     else

@@ -3,6 +3,7 @@ import type { History } from '../../src/history/history.js';
 import { isUpdateIn } from '../../src/history/updates.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { firstAbove } from '../../src/support/numbers.js';
+import { parseDuration } from '../../src/support/parse-duration.js';
 import { actorAt } from '../analysis/asked-members.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
@@ -122,4 +123,25 @@ export function mayNeedNoLock(history: History, operation: number): boolean {
   if (memberEvidenceOf(history) === undefined || eventsByMemberOf(history).enters.size === 0) return false;
   const { args, result } = clientOperationsOf(history);
   return !isUpdateIn(history.header.spec, args(operation)) || result(operation).result === 'refused';
+}
+
+/** The default of `limits.settle`, in ns. */
+const DEFAULT_SETTLE_LIMIT = 30e9;
+
+/**
+ * Members that take a lock by themselves always have a section open. The run waits for each one that is open after the workload, so
+ * this describes a section that has outlasted that wait. A lock that nobody has released may be meant to be kept, as by a leader.
+ */
+export function describeStarvation(
+  history: History,
+  { node, lock, requested, entered }: CriticalSection,
+  sections: readonly CriticalSection[],
+): string | undefined {
+  const { healed, settled } = runMilestonesOf(history);
+  const limit = parseDuration(Object(history.header.scenario).limits?.settle) ?? DEFAULT_SETTLE_LIMIT;
+  const since = entered ?? requested!;
+  if (history.time[settled] - history.time[Math.max(since, healed)] < limit) return undefined;
+  if (!sections.some((other) => other.lock === lock && other.left !== undefined)) return undefined;
+  const state = entered === undefined ? 'waiting for' : 'inside';
+  return `${node} was still ${state} the critical section of event ${since} when limits.settle ended, while members stayed active. If that may take so long, raise limits.settle`;
 }

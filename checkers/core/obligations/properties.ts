@@ -11,6 +11,7 @@ import { CHECKERS } from '../../registry.js';
 import { FINAL_READ_RULES } from '../bad-evidence.js';
 import { violatedRules } from '../expected-verdict.js';
 import {
+  explainsOwnRemedy,
   HISTORY_TRUNCATED,
   isRemedyFutile,
   ORDER_EVIDENCE,
@@ -136,8 +137,7 @@ function formatRemedy(history: History, { reason, code, evidence }: MissingEvide
       : (REMEDY_BY_REASON[reason] ?? `this could be checked if ${needed}`);
   // The members did report such evidence, and the reason says what is wrong with it.
   const isUnclear = ['ambiguous', 'bad-evidence'].includes(reason) && memberEventsOf(history).length > 0;
-  // The reason already says what to change.
-  if (code === 'unstated-assumption' || code === 'long-queue' || code === 'too-many-choices') return '';
+  if (explainsOwnRemedy(code)) return '';
   return isUnclear || isRemedyFutile(history, reason) ? '' : `. ${remedy[0].toUpperCase()}${remedy.slice(1)}`;
 }
 

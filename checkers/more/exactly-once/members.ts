@@ -13,7 +13,7 @@ import type { AppliedByNode } from './outcomes.js';
  * another member, so only the end of the run shows that a transfer was never applied.
  */
 export function checkAppliedByMembers(findings: FindingsBuilder, appliedByNode: AppliedByNode): void {
-  const { history, unjudged, warn, lazyViolation } = findings;
+  const { history, unjudged, lazyViolation } = findings;
   const { groups, spec } = history.header;
   const { reporting, malformed } = reportedPostingsOf(history);
   const acknowledged = [...transferRequestsOf(history).values()].filter(({ applied }) => applied !== undefined);
@@ -61,9 +61,6 @@ export function checkAppliedByMembers(findings: FindingsBuilder, appliedByNode: 
         step(`${request.client} gets the reply "applied"`, request.applied),
         step('the system settles', settled),
       ]);
-    else {
-      unjudged(rule, 'incomplete-history', impatience);
-      if (rule === 'everywhere') warn(impatience);
-    }
+    else unjudged(rule, 'incomplete-history', impatience, 'unfinished');
   }
 }

@@ -42,6 +42,8 @@ export const replicaAgreement: Checker = {
   check,
 };
 
+const WAIT_LONGER = 'Raise limits.patience to find out whether the replicas converge';
+
 function check(history: History): Findings {
   if (isOpenBank(history.header)) return checkBankConvergence(history);
   const { spec, custom } = history.header;
@@ -298,7 +300,13 @@ function checkFinalReads({ history, violation, unjudged }: FindingsBuilder): num
     const steps = reads.map(({ node, row }) => step(`${node} returns its result`, row));
     if (isLasting)
       violation('final-reads', `the replicas did not converge: ${text}.${describeFinalWait(history)}`, ...steps);
-    else unjudged('final-reads', 'incomplete-history', `${text}, and the results were still changing`);
+    else
+      unjudged(
+        'final-reads',
+        'incomplete-history',
+        `${text}, and the results were still changing. ${WAIT_LONGER}`,
+        'unfinished',
+      );
   }
   return compared;
 }
@@ -337,8 +345,8 @@ function checkBankConvergence(history: History): Findings {
     if (account === undefined) continue;
     const changed = findChangedNode(finalReads, account);
     if (changed !== undefined) {
-      const why = `${changed}'s balance for account ${formatAccount(history, account)} changed between its final reads`;
-      findings.unjudged('final-balances', 'incomplete-history', why);
+      const why = `${changed}'s balance for account ${formatAccount(history, account)} changed between its final reads. ${WAIT_LONGER}`;
+      findings.unjudged('final-balances', 'incomplete-history', why, 'unfinished');
       continue;
     }
     findings.violation(
