@@ -234,7 +234,7 @@ export function createSnapshotAnalysis(history: History, spec: SnapshotSpec, tra
     counts: { snapshots: 0, records: 0, markers: 0, transfers: 0, crossed: 0, told: 0 },
     transfer: history.typeOf(transit.message),
     marker: history.typeOf(spec.marker ?? ''),
-    begin: history.typeOf(spec.begin),
+    begin: history.typeOf(spec.begin ?? ''),
     collect: history.typeOf(spec.collect ?? ''),
     error: history.typeOf('error'),
     /** Interned names, and one field scanner per kind of event, so that each scans no more fields than it needs. */

@@ -19,11 +19,13 @@ import {
 } from './analysis.js';
 import { areReadsSnapshots, checkBankReads } from './bank-reads.js';
 import { checkCollected, checkSnapshotTotal, readCollected } from './collected.js';
+import { checkSnapshotCompletes } from './completion.js';
 import { checkMemberSnapshots, setAsideUncertainProblems } from './members.js';
 import { checkNodeSnapshots } from './nodes.js';
 import { readSnapshots } from './read-snapshots.js';
-import { checkChannelStates, checkRecordedStates, checkRecordTiming, checkSnapshotCompletes } from './recorded.js';
+import { checkChannelStates, checkRecordedStates, checkRecordTiming } from './recorded.js';
 import { checkSnapshotScript, SCRIPT_RULES } from './script.js';
+import { mayBeInterrupted } from './self-started.js';
 import { BUSY_CHANNELS, noteEmptyChannels } from './shown-totals.js';
 
 /**
@@ -127,6 +129,7 @@ function checkSnapshot(analysis: SnapshotAnalysis, snapshot: ObservedSnapshot, f
   const { counts, history } = analysis;
   const context = createSnapshotContext(analysis, snapshot, findings);
   const { members, channelStates, isComplete, problems, unclear } = context;
+  if (!isComplete && mayBeInterrupted(history, Math.max(snapshot.first, snapshot.last))) return;
   for (const part of snapshot.parts) if (part.record !== undefined) checkRecordTiming(context, part);
   checkChannelStates(context);
   checkRecordedStates(context);

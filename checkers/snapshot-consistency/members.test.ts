@@ -76,6 +76,8 @@ const closingEarly = (reports: MemberReport[]) =>
 
 const MARKS_AGAIN: MemberReport = [11, 'n1', 'send', { to: 'n2', type: 'marker', snapshot: 's' }];
 
+const SELF_STARTED = { snapshots: { marker: 'marker', record: 'record', channel: 'channel' } };
+
 const BY_TOTALS = /^pass the snapshots were checked by their totals/;
 
 const CASES: MemberCase[] = [
@@ -83,6 +85,7 @@ const CASES: MemberCase[] = [
   ['states and channels with all the money pass', [...states(0, [10, 7]), channel(5, 'n1', 2, 3), END], BY_TOTALS],
   ['empty channels exercise less', [...states(0, [13, 7]), channel(5, 'n1', 2, 0), END], /^pass no transfer was/],
   ['a channel without an amount is empty', [...states(0, [13, 7]), channel(5, 'n1', 2, undefined), END], /^pass/],
+  ['a negative channel shows a wrong cut', [...states(0, [13, 10]), channel(5, 'n1', 2, -3), END], /^fail cut/],
   ['missing money fails', [...states(0, [10, 7]), END], /^fail total/],
   ['extra money fails at once', [...states(0, [10, 7]), channel(2, 'n1', 2, 4)], /^fail total/],
   [
@@ -163,6 +166,14 @@ const CASES: MemberCase[] = [
     [...table(0, 'n1', [10, 7]).with(1, table(9, 'n1', [10, 7])[1])],
     /^fail total/,
   ],
+
+  [
+    'members that begin snapshots by themselves may be in the middle of one',
+    [...states(0, [10, 7], 'a'), channel(5, 'n1', 2, 3, 'a'), ...states(59_500, [10, 7], 'b'), END],
+    BY_TOTALS,
+    SELF_STARTED,
+  ],
+  ['but not of an old one', [...states(0, [10, 7], 'a'), END], /^fail total/, SELF_STARTED],
 
   // Faults
   [
@@ -335,7 +346,7 @@ const CASES: MemberCase[] = [
   // The steps of the algorithm
   ['written steps in the right order pass', [...algorithm(undefined), END], /^pass$/],
   ['in the wrong order they fail', [...closingEarly(algorithm(undefined)), END], /^fail closing/],
-  ['printed steps need only the right total', [...closingEarly(algorithm(0)), END], BY_TOTALS],
+  ['printed steps need only the right total and cut', [...closingEarly(algorithm(0)), END], /^pass$/],
   ['they explain a wrong total', [...algorithm(0, 0), END], /^fail channel/],
   ['not if a channel is a list', [...algorithm(0, [1]), END], /^fail total/],
   ['not if the snapshot has no name', [...algorithm(0, 0, ''), END], /^fail total/],
@@ -350,6 +361,18 @@ const CASES: MemberCase[] = [
     'written steps may be unfinished at the end',
     [...closingEarly(algorithm(undefined)).toSpliced(5, 1), [20, '', 'settled']],
     /^unknown/,
+  ],
+  [
+    'a channel that stays open while a later snapshot completes is undecided',
+    [
+      ...algorithm(undefined).toSpliced(5, 1),
+      ...algorithm(undefined, 3, 't').map(([ms, member, kind, fields]): MemberReport => {
+        const balance = member === 'n1' ? 13 : 4;
+        return [ms + 20, member, kind, kind === 'record' ? { ...fields, balance } : fields!];
+      }),
+      [40, '', 'settled'],
+    ],
+    /^unknown snapshot s was incomplete when the run ended/,
   ],
   [
     'printed steps of a snapshot with the right total are not blamed for another one',

@@ -58,5 +58,6 @@ export function listMarkers(history: History): Int32Array {
 
 /** Whether a client operation asks for a snapshot. */
 export function isSnapshotRequest(history: History, operation: number): boolean {
-  return ownNameAt(history, clientOperationsOf(history).invoke[operation]) === history.header.spec.snapshots!.begin;
+  const { begin } = history.header.spec.snapshots!;
+  return begin !== undefined && ownNameAt(history, clientOperationsOf(history).invoke[operation]) === begin;
 }

@@ -14,7 +14,7 @@ const LACK_OF_EVIDENCE: readonly UnknownReason[] = ['ambiguous', 'bad-evidence']
 
 /**
  * Checks the snapshots of a user's nodes. `checkSteps` checks every step of the algorithm, which takes one event for each
- * recording. If the nodes report in another way, or use another algorithm, the totals decide, as they do for members.
+ * recording. If the nodes report in another way, or use another algorithm, the totals and the cuts decide, as they do for members.
  */
 export function checkNodeSnapshots(history: History, checkSteps: () => Findings): Findings {
   const returned = readReturnedSnapshots(history);

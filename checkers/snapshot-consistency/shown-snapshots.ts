@@ -37,6 +37,11 @@ export interface ShownSnapshot {
   isReturned?: true;
 }
 
+export function formatSnapshot({ states, channels }: ShownSnapshot): string {
+  if (states[0]?.name) return `snapshot ${states[0].name}`;
+  return `the snapshot of event ${Math.min(...[...states, ...channels].map(({ row }) => row))}`;
+}
+
 export function readReturnedSnapshots(history: History): ShownSnapshot[] {
   const { end, ending, args, result } = clientOperationsOf(history);
   return [...end].flatMap((row, i) => {

@@ -19,8 +19,10 @@ import type { Findings } from '../core/checker.js';
 import { createFindings, type FindingsBuilder, step } from '../core/findings.js';
 import { findNearMiss } from '../core/member-output.js';
 import { findUntoleratedFault, NOT_SETTLED } from '../core/preconditions.js';
+import { checkShownCut } from './cut.js';
 import { isSnapshotRequest } from './names.js';
-import type { ShownPart, ShownSnapshot } from './shown-snapshots.js';
+import { mayBeInterrupted } from './self-started.js';
+import { formatSnapshot, type ShownPart, type ShownSnapshot } from './shown-snapshots.js';
 
 const totalOf = (parts: readonly ShownPart[]) => sumExact(parts.map(({ amount }) => amount));
 const rowsOf = (parts: readonly ShownPart[]) => parts.map(({ row }) => row);
@@ -32,7 +34,10 @@ const CHANNEL_STYLES: ((channels: readonly ShownPart[]) => ExactNumber)[] = [
   (channels) => totalOf([...new Map(channels.map((part) => [part.place, part])).values()]),
 ];
 
-/** Checks that each snapshot contains all the money, which needs neither the messages nor the order of the lines. */
+/**
+ * Checks that each snapshot contains all the money, which needs neither the messages nor the order of the lines. If the history
+ * shows the transfers, it also checks the cut of each snapshot that does.
+ */
 export function checkShownTotals(history: History, snapshots: readonly ShownSnapshot[]): Findings {
   const { nodes, accounts } = history.header;
   const findings = createFindings(history);
@@ -47,13 +52,13 @@ export function checkShownTotals(history: History, snapshots: readonly ShownSnap
 
   for (const snapshot of [...wrong, ...snapshots.filter(({ states }) => states.length !== nodes.length)]) {
     const { states, channels, isReturned } = snapshot;
-    const { first, last } = spanOf(snapshot);
-    const title = states[0]?.name ? `snapshot ${states[0].name}` : `the snapshot of event ${first}`;
+    const { last } = spanOf(snapshot);
+    const title = formatSnapshot(snapshot);
     const total = addExact(totalOf(states), inFlight(channels));
     const isWhole = states.length === nodes.length;
-    const mayGrow =
-      !isReturned &&
-      (isWhole ? isBelow(total, initial) && mayStillRecord(history, snapshot) : states.length < nodes.length);
+    const lacksParts = isWhole ? isBelow(total, initial) : states.length < nodes.length;
+    if (lacksParts && mayBeInterrupted(history, last)) continue;
+    const mayGrow = !isReturned && lacksParts && (!isWhole || mayStillRecord(history, snapshot));
     const unfinished = mayGrow ? whyMayBeUnfinished(history) : undefined;
     const doubt = findDoubt(history, snapshot, snapshots, subtractExact(total, initial));
     if (untolerated !== undefined && (untolerated.row < last || isBelow(total, initial)))
@@ -88,8 +93,11 @@ export function checkShownTotals(history: History, snapshots: readonly ShownSnap
     );
   const crossed = whole.flatMap(({ channels }) => channels).filter(({ amount }) => isPositive(amount)).length;
   if (checked > 0 && crossed === 0) noteEmptyChannels(findings);
-  if (checked > 0)
-    findings.qualify('the snapshots were checked by their totals, so a wrong cut with the right total goes unnoticed');
+  for (const snapshot of new Set(whole).difference(new Set(wrong)))
+    if (!checkShownCut(findings, snapshot))
+      findings.qualify(
+        'the snapshots were checked by their totals, so a wrong cut with the right total goes unnoticed',
+      );
   return findings.done({ snapshots: checked, records: sum(snapshots.map(({ states }) => states.length)), crossed });
 }
 

@@ -3,9 +3,9 @@
  * user's system may omit that field, and `transfers`.
  */
 export interface SnapshotSpec {
-  /** The client request that makes its receiver start a snapshot: `{snapshot}`. */
-  begin: string;
-  /** The marker message between nodes: `{snapshot}`. Without it, only totals are checked. */
+  /** The client request that makes its receiver start a snapshot: `{snapshot}`. Absent if nodes start them by themselves. */
+  begin?: string;
+  /** The marker message between nodes: `{snapshot}`. Without it, only totals and cuts are checked. */
   marker?: string;
   /** Local event: the node recorded its state: `{snapshot, balance}`. Absent if the reply to `begin` has the snapshot. */
   record?: string;

@@ -93,9 +93,10 @@ export function compileChecks(
     (name) => name in evidence && inherited.includes(name) && !listed.has(name),
   );
   // A run without a snapshot says nothing about snapshots, so only a listed check requires one.
+  const begin = system.spec.snapshots?.begin;
   const operationsOf = ({ name }: ListedChecker) =>
-    name === 'snapshot-consistency' && !listed.has(name)
-      ? [system.spec.snapshots!.begin]
+    name === 'snapshot-consistency' && !listed.has(name) && begin !== undefined
+      ? [begin]
       : Object.keys(system.operations);
   const ofLedger = ledger === undefined ? [] : inherited.filter((name) => !listed.has(name));
   const promises = [...listed.values(), ...[...implied, ...ofLedger].map((name) => CHECKERS[name]!)]

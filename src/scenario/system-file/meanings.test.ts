@@ -53,10 +53,17 @@ test.each([
     'accounts: {a: 1}\noperations: {all: {means: balances, args: {page: {int: [1, 2]}}}}',
     /final read, which has no value for "page"/,
   ],
+  ['operations: {work: }\nsnapshots: {marker: m}', /nothing shows the snapshots/],
   ['operations: {transfer: , balance: }\nchecks: [money-conservation]', /expected "accounts"/],
   ['operations: {work: }\nevents: [got it]', /cannot report an event of the kind "got it"/],
 ])('refuses %j', (text, error) => {
   expect(() => load(text)).toThrow(error);
+});
+
+test('nodes may begin snapshots by themselves', () => {
+  const sections = 'events: [r, c]\ntransit: {message: cash}\nsnapshots: {marker: m, record: r, channel: c}';
+  const { spec } = load(`accounts: {perNode: 1}\noperations: {pay: {means: send}}\n${sections}`);
+  expect(spec.checks).toContain('snapshot-consistency');
 });
 
 test('the legs of a post are on different accounts, and add up to zero', () => {

@@ -219,7 +219,6 @@ export const SYSTEM_LIMITS_SCHEMA = limitsSchema(
 /** The schema of a history accepts any value for some keys, so that it can read every old history. */
 const STRICTER: Readonly<Record<string, GrammarSchema>> = {
   transit: { required: ['message'] },
-  snapshots: { required: ['begin'] },
   'snapshots.script': { required: ['send', 'receive', 'drain'] },
   delivery: { required: ['order'] },
   'delivery.order': { enum: ['fifo', 'causal', 'total'] },

@@ -59,6 +59,12 @@ export function linkSections(
       message: `"${record === undefined ? 'record' : 'channel'}" is missing`,
       expected: 'both events, or neither if the reply to "begin" has the snapshot as {balances, channels}',
     });
+  else if (spec.snapshots !== undefined && (spec.snapshots.begin ?? spec.snapshots.record) === undefined)
+    source.report({
+      path: ['snapshots'],
+      message: 'nothing shows the snapshots',
+      expected: 'the events "record" and "channel", or a request "begin" whose reply has the snapshot',
+    });
   linkDelivery(source, document, spec);
   if (document.mutualExclusion !== undefined) linkMutualExclusion(source, document.mutualExclusion, spec);
 }
