@@ -9,7 +9,7 @@ import { pluralize } from '../../support/pluralize.js';
 import { isSelection } from '../baseline/apply-baseline.js';
 import type { ConformanceResults } from '../conform-hooks.js';
 import { type ConformanceRun, isInconclusive } from './conformance-run.js';
-import { countRequirements, hasFailed, quoteRequirement } from './render-requirements.js';
+import { countRequirements, hasFailed } from './render-requirements.js';
 import { SKIP_REASONS } from './render-summary.js';
 
 const VERDICT_LABELS = {
@@ -112,7 +112,8 @@ function countUntested({ summary, additions }: ConformanceResults, problems: Sce
 function listWarnings({ summary, additions, search, formatAppendix }: ConformanceResults): string[] {
   const { requirements = [], exits = [], elections = [] } = summary;
   return [
-    ...requirements.filter((one) => one.level === 'should' && hasFailed(one)).map(quoteRequirement),
+    // A line has room for the requirement or for what the node did, and the name already stands for the first.
+    ...requirements.filter((one) => one.level === 'should' && hasFailed(one)).map(({ name, why }) => `${name}: ${why}`),
     ...(additions?.warnings ?? []),
     ...exits,
     ...elections,
