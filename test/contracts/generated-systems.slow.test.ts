@@ -9,8 +9,8 @@ import { summarizeBlueprint, trySystem } from '../support/saboteurs/systems/try-
 
 /** A map, a lease with late grants, a counter whose followers refuse reads, and a register with `cas` and a slow start. */
 const CORRECT_SEEDS = [3, 14, 69, 85];
-/** One for each of twelve sabotages. A suite ends at its first failure, so these are cheap. */
-const SABOTAGED_SEEDS = [7, 9, 10, 11, 13, 57, 133, 135, 136, 138, 147, 158];
+/** One for each of thirteen sabotages. A suite ends at its first failure, so these are cheap. */
+const SABOTAGED_SEEDS = [7, 9, 10, 11, 13, 38, 57, 133, 135, 136, 138, 147, 158];
 
 const systems = [
   ...CORRECT_SEEDS.map(chooseBlueprint),
@@ -28,6 +28,7 @@ test.each([
   ['with decimal amounts passes', 3028, 'large-amounts', undefined],
   ['that recognizes a retry of each operation passes', 3038, 'late-retries', undefined],
   ['of deposits alone fails if it books a retry again', 3038, 'late-retries', 'books a retry again'],
+  ['fails if it loses the batch that a crash interrupts', 6, 'recovery', 'replies before it writes its batch'],
 ] as const)('a ledger %s', async (_, seed, scenario, sabotage) => {
   const system = { ...chooseBlueprint(seed), host: 'inside' as const, sabotage };
   const { wrongVerdict } = await trySystem(system, [`reference-edge-${scenario}`]);

@@ -9,6 +9,7 @@ import { createScript, type Script, SETTLING_TIME } from './script.js';
 const DOWNTIME = '20ms';
 /** Keeps the unique values of later rounds apart from those of a script's own. */
 const FIRST_ROUND_AFTER_RESTART = 1000;
+const FIRST_ROUND_OF_LATE_WRITES = 500;
 
 function restartAll({ nodes }: EdgeBasis, script: Script): void {
   script.add({ fault: { crash: nodes, for: DOWNTIME } });
@@ -56,7 +57,8 @@ const RECOVERY_CALLS: readonly DiskCall[] = ['truncate', 'write', 'rename'];
 
 /**
  * In each round, a process is killed between a write and its sync. Its next incarnation finds the write in the cache, and answers
- * reads. Then all nodes lose power, and one of them crashes again while it recovers. Only the checks judge the results.
+ * reads. Then all nodes lose power, and one of them crashes again while it recovers. At the end, they lose power right after a
+ * reply, when a node that writes in batches has yet to write the update. Only the checks judge the results.
  */
 export function interruptRecovery(given: EdgeBasis): Edge[] {
   const { crashes, powerLoss = true } = given.system.spec.tolerates;
@@ -100,6 +102,16 @@ export function interruptRecovery(given: EdgeBasis): Edge[] {
     restartAll(basis, script);
     script.add({ heal: `recovery-${round}` });
     read(2 * round + 1);
+    script.awaitUpdates();
+  }
+  // A bank has written scenarios for this.
+  const lateWrites = given.isExact || updates.length === 0 ? 0 : Math.max(contacts.length, updates.length);
+  for (let i = 0; i < lateWrites; i++) {
+    const drawing = { round: FIRST_ROUND_OF_LATE_WRITES + i };
+    for (const operation of withSourceOperations(basis, [updates[i % updates.length]]))
+      script.call(drawCall(basis, operation, contacts[i % contacts.length], drawing));
+    restartAll(basis, script);
+    script.readBack();
     script.awaitUpdates();
   }
   for (const [i, at] of contacts.entries()) script.round(at, { round: FIRST_ROUND_AFTER_RESTART + i });

@@ -38,6 +38,7 @@ export type SabotageName =
   | 'leaves a key locked'
   | 'has a split brain'
   | 'forgets at a restart'
+  | 'replies before it writes its batch'
   | 'skips a message'
   | 'invents a message'
   | 'reuses a fencing token';

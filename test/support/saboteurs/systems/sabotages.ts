@@ -3,7 +3,7 @@
  * store that lists only `monotonic-reads` may lose writes.
  */
 
-import { type Blueprint, hasOperation, type SabotageName } from './blueprint.js';
+import { type Blueprint, hasOperation, isService, type SabotageName } from './blueprint.js';
 import { createChoices } from './choices.js';
 
 /** Whether the file lists one of these checks. A ledger without any has the first. */
@@ -48,6 +48,8 @@ const SABOTAGES: Record<SabotageName, (system: Blueprint) => boolean> = {
     system.data === 'lock' ||
     (isOneOf(system, 'primary', 'shards', 'replicas') && system.follower !== 'refuses' && countsUpdates(system)),
   'forgets at a restart': (system) => system.tolerates.crashes === true && findsLoss(system),
+  'replies before it writes its batch': (system) =>
+    system.tolerates.crashes === true && findsLoss(system) && !isOneOf(system, 'failover') && !isService(system.host),
   'skips a message': (system) =>
     system.data === 'broadcast' || (system.data === 'snapshots' && lists(system, 'snapshot-consistency')),
   'invents a message': (system) => system.data === 'broadcast',

@@ -32,6 +32,7 @@ const ENTRIES_PER_MESSAGE = 200;
 /** An endless timer that is faster only makes the simulation of long outages slow. */
 const MIN_TICK_MS = 200;
 const FORWARD_TIMEOUT_MS = 1000;
+const BATCH_MS = 10;
 
 export const startReplica: StartService = (node, system, balances) => {
   const { architecture, sabotage, timerMs, follower, replication } = system;
@@ -189,6 +190,7 @@ function openLog(node: NodeContext, system: Blueprint, balances: Record<string, 
   const early = new Map<string, Entry>();
   const wal = system.tolerates.crashes ? createWriteAheadLog<Entry>(node.disk, () => entries) : undefined;
   const ignoresOthers = system.sabotage === 'has a replica that never applies' && node.id === listNodes(node).at(-1);
+  const writesLate = system.sabotage === 'replies before it writes its batch';
   const covers = (token: Clock) => Object.entries(token).every(([origin, count]) => (clock[origin] ?? 0) >= count);
 
   function apply(entry: Entry): Outcome {
@@ -202,7 +204,8 @@ function openLog(node: NodeContext, system: Blueprint, balances: Record<string, 
   }
 
   function append(entry: Entry): Outcome {
-    wal?.append(entry);
+    if (writesLate) node.after(BATCH_MS, () => wal!.append(entry));
+    else wal?.append(entry);
     return apply(entry);
   }
 
