@@ -1,4 +1,5 @@
 import type { History } from '../../src/history/history.js';
+import { createFieldScanner, parseValueAt } from '../../src/history/json/field-scanner.js';
 import { rowsOfKind } from './event-index.js';
 
 /** An event that a node did not report, although its other output implies the action. */
@@ -17,7 +18,11 @@ export function sendsOfType(history: History, name: string): Int32Array {
 
 /** Returns those of `rows` whose process never reports an event of `kind` with the same value of `field`. */
 export function withoutEvent(history: History, kind: string, rows: Int32Array, field: string): Int32Array {
-  const valueAt = (row: number) => String(history.body(row)[field]);
+  const fields = createFieldScanner(history, [field]);
+  function valueAt(row: number): string {
+    const isFound = !history.isParsed && fields.scan(row) && fields.offsets[0] >= 0;
+    return String(isFound ? parseValueAt(fields.bytes(), fields.offsets[0]) : history.body(row)[field]);
+  }
   const reported = history.processes.map(() => new Set<string>());
   for (const row of rowsOfKind(history, 'node', kind)) reported[history.process[row]].add(valueAt(row));
   return rows.filter((row) => !reported[history.process[row]].has(valueAt(row)));

@@ -25,7 +25,7 @@ export function findLastingFailures(
   lastAnswer: number,
   isExpected: (operation: number) => boolean,
 ): number[] {
-  const { invoke, args, isHarness } = clientOperationsOf(history);
+  const { invoke, name, args, isHarness } = clientOperationsOf(history);
   const own = requestsByNodeOf(history).get(node) ?? [];
   const hasAnswered = invoke[lastAnswer] > faultImpactOf(history).lastEnd;
   const classes = operationClassesOf(history);
@@ -56,7 +56,7 @@ export function findLastingFailures(
   if (ignored !== undefined) return ignored;
   if (own.filter((i) => !isAcknowledged(i)).length < MIN_RECOVERY_ATTEMPTS) return [];
   // A node that serves reads may refuse writes, but must not break on them all.
-  const byKind = [...groupByKey(own, (i) => args(i).do).values()].map((sent) =>
+  const byKind = [...groupByKey(own, name).values()].map((sent) =>
     listUnexplained(
       history,
       node,
@@ -105,11 +105,11 @@ function findIgnoredKind(
   own: readonly number[],
   isExpected: (operation: number) => boolean,
 ): number[] | undefined {
-  const { invoke, end, args } = clientOperationsOf(history);
+  const { invoke, end, name } = clientOperationsOf(history);
   const { hasAdapterErrors, toleratesErrors } = traitsOf(history.header.spec);
   const mustReply = !hasAdapterErrors && !toleratesErrors && faultImpactOf(history).lastEnd < 0;
   const waitOf = (i: number) => history.time[end[i]] - history.time[invoke[i]];
-  return [...groupByKey(own, (i) => args(i).do).values()]
+  return [...groupByKey(own, name).values()]
     .map((sent) => sent.slice(sent.findLastIndex((i) => isExpected(i) || !isUnexplainedTimeout(history, i)) + 1))
     .filter((timeouts) => timeouts.length > 0)
     .find((timeouts) => mustReply || timeouts.reduce((sum, i) => sum + waitOf(i), 0) >= LONG_SILENCE);

@@ -37,9 +37,9 @@ export const requestsByServerOf = oncePerHistory((history) => {
 
 /** The same, split by kind of operation. */
 export const requestsByKindOf = oncePerHistory((history) => {
-  const { args } = clientOperationsOf(history);
+  const operations = clientOperationsOf(history);
   return [...requestsByNodeOf(history)].flatMap(([node, own]) =>
-    [...groupByKey(own, (i) => String(args(i).do))].map(([name, sent]) => ({ node, name, sent })),
+    [...groupByKey(own, (i) => String(operations.name(i)))].map(([name, sent]) => ({ node, name, sent })),
   );
 });
 
@@ -75,7 +75,7 @@ export function isAnsweredByNode(history: History, operation: number): boolean {
 }
 
 export function interpretReply(history: History, operation: number): ReplyMeaning {
-  const { ending, args } = clientOperationsOf(history);
+  const { ending, name } = clientOperationsOf(history);
   const found = operationClassesOf(history)[operation];
   // A result is an answer even if it came too late.
   if (found.class === 'acknowledged' || (ending[operation] !== ENDED_OK && repliedOperationsOf(history).has(operation)))
@@ -91,7 +91,7 @@ export function interpretReply(history: History, operation: number): ReplyMeanin
     return 'refusal';
   // No data can stand in the way of a new ID.
   if (
-    args(operation).do === 'generate' &&
+    name(operation) === 'generate' &&
     ending[operation] !== ENDED_OK &&
     found.class !== 'redirected' &&
     !found.isDeclared

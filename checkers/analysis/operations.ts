@@ -156,10 +156,15 @@ function readTargetNodes(history: History, invokes: Int32Array): Int32Array {
   });
 }
 
-/** Returns a function that reads an operation's name. It parses no body, because many checks need only the name. */
+/** Returns a function that reads an operation's name. Many checks need only that, so it parses a body at most once. */
 function createNameReader(history: History, invokes: Int32Array): (operation: number) => unknown {
   const parse = (operation: number): unknown => history.body(invokes[operation]).do;
-  if (history.isParsed || inOwnWords(history) !== history) return parse;
-  const read = createTextFieldReader(history, 'do');
-  return (operation) => read(invokes[operation]) ?? parse(operation);
+  if (history.isParsed) return parse;
+  const read = inOwnWords(history) === history ? createTextFieldReader(history, 'do') : undefined;
+  let names: unknown[] | undefined;
+  return (operation) => {
+    names ??= new Array(invokes.length);
+    names[operation] ??= read?.(invokes[operation]) ?? parse(operation);
+    return names[operation];
+  };
 }

@@ -1,5 +1,6 @@
 import type { EventSourceName } from '../history/event.js';
 import type { History } from '../history/history.js';
+import { createTextFieldReader } from '../history/json/text-field.js';
 import { readPendingWork } from '../history/pending-work.js';
 import { WHY_RAW_REPLY } from '../history/recorded-why.js';
 
@@ -77,6 +78,7 @@ function operationsOf(history: History): Pick<HistoryStatistics, 'operations' | 
 function createResultReader(history: History): (row: number) => string {
   const bufferOf = ({ buffer, byteOffset }: Uint8Array, start: number, length: number) =>
     Buffer.from(buffer, byteOffset + start, length);
+  const readResult = createTextFieldReader(history, 'result');
   let currentChunk: Uint8Array | undefined;
   let chunkHasResult = false;
   return (row) => {
@@ -86,7 +88,7 @@ function createResultReader(history: History): (row: number) => string {
     // Imported logs can have millions of transactions without a result. A byte search avoids parsing them.
     if (!chunkHasResult || !bufferOf(bytes, history.bodyStart(row), history.bodyLength(row)).includes('"result"'))
       return 'completed';
-    const { result } = history.body(row);
-    return typeof result === 'string' && result.length <= 20 ? result : 'completed';
+    const result = readResult(row);
+    return result !== undefined && result.length <= 20 ? result : 'completed';
   };
 }

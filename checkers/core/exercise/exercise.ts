@@ -4,6 +4,7 @@ import { inCheckWords, withCheckFields } from '../../../src/history/meaning-view
 import { isUpdateIn } from '../../../src/history/updates.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
 import { runMilestonesOf } from '../../analysis/incarnations.js';
+import { oncePerHistory } from '../../analysis/once-per-history.js';
 import { DECLINED, TOOK_EFFECT, UNANSWERED } from '../../analysis/operation-effects.js';
 import { clientOperationsOf, ENDED_FAIL } from '../../analysis/operations.js';
 import { isBetweenGroups } from '../../analysis/transfer-groups.js';
@@ -53,10 +54,8 @@ export type AnsweredCounts = Record<'operations' | 'finalReads', number>;
 /** `planned` is the number of operations that the clients had to perform, if the history does not record it. */
 export function measureExercise(recorded: History, planned?: number): RunExercise {
   const history = withCheckFields(recorded);
-  const { invoke, args, isHarness, isGiven, isProbe } = clientOperationsOf(history);
   const effects = observableEffectsOf(history);
-  const byClients = invoke.map((_, i) => i).filter((i) => !isHarness(i) && !isGiven(i) && !isProbe(i));
-  const updates = byClients.filter((i) => history.header.host !== 'import' && isUpdateIn(history.header.spec, args(i)));
+  const { byClients, updates } = ownOperationsOf(history);
   const counts = [0, 0, 0];
   for (const i of byClients) counts[effects[i]]++;
   const tookEffect = counts[TOOK_EFFECT];
@@ -89,6 +88,14 @@ export function measureExercise(recorded: History, planned?: number): RunExercis
   };
 }
 
+/** The clients' operations without setup and final reads, and the updates among them. */
+const ownOperationsOf = oncePerHistory((history) => {
+  const { invoke, args, isHarness, isGiven, isProbe } = clientOperationsOf(history);
+  const { host, spec } = history.header;
+  const byClients = invoke.map((_, i) => i).filter((i) => !isHarness(i) && !isGiven(i) && !isProbe(i));
+  return { byClients, updates: byClients.filter((i) => host !== 'import' && isUpdateIn(spec, args(i))) };
+});
+
 /** Returns the event at which the wait of `limits.recovery` began, or -1. Nothing is invoked during that wait. */
 function findRecoveryStart(history: History): number {
   const { limits } = (history.header.scenario ?? {}) as { limits?: { recovery?: unknown } };
@@ -117,7 +124,11 @@ export const BETWEEN_CLUSTERS = ' between clusters';
 
 /** Returns the kind of an operation. Jepsen's logs name it `f`, and logs of transactions do not name it. */
 export function kindOfOperation(history: History, operation: number): string {
-  const args = clientOperationsOf(history).args(operation);
+  const operations = clientOperationsOf(history);
+  const { host, groups } = history.header;
+  const name = host !== 'import' && groups === undefined ? operations.name(operation) : undefined;
+  if (typeof name === 'string') return name;
+  const args = operations.args(operation);
   return `${args.do ?? args.f ?? 'txn'}${isBetweenGroups(history, args) ? BETWEEN_CLUSTERS : ''}`;
 }
 

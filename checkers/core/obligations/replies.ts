@@ -193,7 +193,7 @@ function listUnansweredRequests(history: History) {
  * declined. For an update this is only a note, since the data may explain it, as in a full queue.
  */
 function requireLastingEffects({ history, checks }: RunFacts): Obligation[] {
-  const { invoke, ending, args, result } = clientOperationsOf(history);
+  const { invoke, ending, name: nameOf, args, result } = clientOperationsOf(history);
   const known = new Set(
     checks.flatMap(({ request }) => (request.optional ? [] : [...operationsReadBy(request).keys()])),
   );
@@ -201,7 +201,7 @@ function requireLastingEffects({ history, checks }: RunFacts): Obligation[] {
   const classes = operationClassesOf(history);
   const isDeclined = (i: number) =>
     ending[i] === ENDED_OK ? result(i).ok === false : classes[i].cause === 'data' || classes[i].isDeclared;
-  return [...groupByKey([...invoke.keys()], (i) => String(args(i).do))].flatMap(([name, sent]) => {
+  return [...groupByKey([...invoke.keys()], (i) => String(nameOf(i)))].flatMap(([name, sent]) => {
     const means = meaningOf(history.header.spec, name);
     if (means === 'cas' || means === 'dequeue' || !known.has(means)) return [];
     const lastEffect = sent.findLastIndex((i) => classes[i].class === 'acknowledged');

@@ -38,7 +38,7 @@ const MIN_UNDISTURBED_FAILURES = 10;
 
 function check(history: History): Findings {
   const findings = createFindings(history);
-  const { count, invoke, end, ending, args, isHarness } = clientOperationsOf(history);
+  const { count, invoke, end, ending, name: nameOf, isHarness } = clientOperationsOf(history);
   const effects = operationEffectsOf(history);
   const kinds = new Map<
     string,
@@ -48,7 +48,7 @@ function check(history: History): Findings {
   let operations = 0;
   for (let i = 0; i < count; i++) {
     if (isHarness(i) || end[i] < 0) continue;
-    const kind = getOrCreate(kinds, String(args(i).do), () => ({
+    const kind = getOrCreate(kinds, String(nameOf(i)), () => ({
       attempts: 0,
       ok: 0,
       declined: 0,
