@@ -4,11 +4,14 @@
  * | Form | For | Example |
  * |---|---|---|
  * | number | a safe integer, and any decimal that a double prints back | 18.9 |
- * | bigint | an integer beyond 2^53 | 9007199254740993 |
+ * | bigint | an integer beyond 2^53 | 9007199254740993, 1e+16 |
  * | LongDecimal | a decimal with more digits than a double holds | 1700000000.123456789 |
  *
  * A number stands for the decimal that it prints as, so `addExact(0.1, 0.2)` is 0.3. The functions begin with the case of safe
  * integers, which V8 inlines.
+ *
+ * There is one exception. A value from 1e40 on that is written as a double, such as 1e+300, stays one: no language has such
+ * integers of a fixed size, and it would come back with hundreds of digits.
  */
 
 export type ExactNumber = number | bigint | LongDecimal;
@@ -104,13 +107,17 @@ function fromDecimal({ units, scale }: Decimal): ExactNumber {
   return isFiniteExact(double) && isSameDecimal(toDecimal(double), { units, scale }) ? double : internLongDecimal(text);
 }
 
+const MIN_FLOAT = 1e40;
+
 /** Parses a number of JSON. */
 export function parseExactNumber(text: string): ExactNumber {
   const double = Number(text);
   if (/^-?\d+$/.test(text)) return Number.isSafeInteger(double) ? double : BigInt(text);
   // An exponent out of a double's range would take any amount of memory.
-  if (text === String(double) || double === 0 || !Number.isFinite(double)) return double;
+  if (double === 0 || !Number.isFinite(double)) return double;
+  if (text === String(double) && !Number.isInteger(double)) return double;
   const decimal = parseDecimal(text);
+  if (Math.abs(double) >= MIN_FLOAT && isSameDecimal(decimal, toDecimal(double))) return double;
   // C libraries print 0.1 as 0.10000000000000001.
   const isShort = Number(double.toPrecision(DOUBLE_DIGITS)) === double && !Number.isInteger(double);
   return isShort && isSameDecimal(decimal, parseDecimal(double.toPrecision(17))) ? double : fromDecimal(decimal);
@@ -119,6 +126,31 @@ export function parseExactNumber(text: string): ExactNumber {
 /** A reviver for `JSON.parse`. */
 export function reviveExactNumber(_key: string, value: unknown, context?: { source?: string }): unknown {
   return typeof value === 'number' ? parseExactNumber(context!.source!) : value;
+}
+
+/** The exponent of a number that may be 10^16 or more, or a text that looks like it. */
+const EXPONENT = /\d[eE][+\d]+(?:[\s,}\]]|$)/;
+
+const isDigitOrPoint = (code: number) => (code >= 48 && code <= 57) || code === 46;
+
+/** Whether `JSON.parse` may need `reviveExactNumber` for a text. A reviver makes it several times slower. */
+function mayHaveLongNumber(text: string): boolean {
+  // Each run of 16 digits includes one of these positions.
+  for (let at = DOUBLE_DIGITS; at < text.length; at += DOUBLE_DIGITS + 1) {
+    if (!isDigitOrPoint(text.charCodeAt(at))) continue;
+    let start = at;
+    while (start > 0 && isDigitOrPoint(text.charCodeAt(start - 1))) start--;
+    while (at < text.length && isDigitOrPoint(text.charCodeAt(at))) at++;
+    // Hashes and IDs have such runs too, but within a string.
+    if (at - start > DOUBLE_DIGITS && !/[\w"]/.test(text.charAt(start - 1))) return true;
+  }
+  return EXPONENT.test(text);
+}
+
+/** Like `JSON.parse`, but rounds no number. */
+// biome-ignore lint/suspicious/noExplicitAny: it replaces JSON.parse.
+export function parseWithExactNumbers(text: string): any {
+  return mayHaveLongNumber(text) ? JSON.parse(text, reviveExactNumber) : JSON.parse(text);
 }
 
 /** The `toJSON` that exact-json.ts gives to bigints. */
@@ -131,15 +163,22 @@ export function bigIntToJson(this: bigint): unknown {
  * that must not change a large integer which only passes through. A small bigint comes from that code, so its `toJSON` applies.
  */
 export function stringifyExactJson(value: unknown): string {
-  return Object(BigInt.prototype).toJSON === bigIntToJson
-    ? JSON.stringify(value)
-    : JSON.stringify(value, replaceLargeInteger);
+  const { toJSON } = Object(BigInt.prototype);
+  if (toJSON !== undefined && toJSON !== bigIntToJson) return JSON.stringify(value, replaceLargeInteger);
+  try {
+    return JSON.stringify(value);
+  } catch {
+    // In a node, bigints have no `toJSON`. They are rare, and a replacer would slow down every message.
+    return JSON.stringify(value, replaceLargeInteger);
+  }
 }
 
 /** A replacer for `JSON.stringify`, which has called `toJSON` by then. */
 export function replaceLargeInteger(this: Record<string, unknown>, key: string, value: unknown): unknown {
   const original = this[key];
-  return typeof original === 'bigint' && !Number.isSafeInteger(Number(original)) ? toRawJson(String(original)) : value;
+  const isLarge = typeof original === 'bigint' && !Number.isSafeInteger(Number(original));
+  if (isLarge) return toRawJson(String(original));
+  return typeof value === 'bigint' ? toRawJson(String(value)) : value;
 }
 
 /** Like `Number`, but rounds neither a number nor the text of one. */

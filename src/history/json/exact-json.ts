@@ -3,7 +3,13 @@
  * the forms of exact-numbers.ts. `JSON.stringify` writes them back, in our code and in users' rules alike, because this module
  * gives bigints a `toJSON`. A node must not see that, so neither the node library nor a link may import this module.
  */
-import { bigIntToJson, isJsonContainer, parseExactNumber, reviveExactNumber } from '../../support/exact-numbers.js';
+import {
+  bigIntToJson,
+  isJsonContainer,
+  parseExactNumber,
+  parseWithExactNumbers,
+  reviveExactNumber,
+} from '../../support/exact-numbers.js';
 
 /** Lets the `JSON.stringify` of a realm write a bigint as a number, where it would throw. */
 export function enableBigIntJson({ prototype }: BigIntConstructor): void {
@@ -13,13 +19,10 @@ export function enableBigIntJson({ prototype }: BigIntConstructor): void {
 
 enableBigIntJson(BigInt);
 
-/** A double holds any 15 digits. Written out, the pattern lets V8 skip most characters. */
-const LONG_NUMBER = new RegExp('[\\d.]'.repeat(16));
-
-/** Like `JSON.parse`, but rounds no number. */
+/** Like `parseWithExactNumbers`, but also reads the large integers of older files. */
 // biome-ignore lint/suspicious/noExplicitAny: it replaces JSON.parse.
 export function parseExactJson(text: string): any {
-  return LONG_NUMBER.test(text) ? JSON.parse(text, revive) : JSON.parse(text);
+  return text.includes('$integer') ? JSON.parse(text, revive) : parseWithExactNumbers(text);
 }
 
 function revive(key: string, value: unknown, context?: { source?: string }): unknown {

@@ -1,4 +1,5 @@
 import * as fc from 'fast-check';
+import { parseWithExactNumbers } from '../../support/exact-numbers.js';
 import { copyLazyJsonFields, createLazyJson, lazyJsonText } from './lazy-json.js';
 
 test('a copy of any object is what JSON makes of it', async () => {
@@ -6,7 +7,7 @@ test('a copy of any object is what JSON makes of it', async () => {
   await fc.assert(
     fc.property(fc.dictionary(fc.oneof(fc.string(), fc.constant('__proto__')), values), (fields) => {
       const json = createLazyJson(fields);
-      expect(copyLazyJsonFields(json)).toEqual(JSON.parse(JSON.stringify(fields)));
+      expect(copyLazyJsonFields(json)).toEqual(parseWithExactNumbers(JSON.stringify(fields)));
       expect(lazyJsonText(json)).toBe(JSON.stringify(fields));
     }),
     { seed: 1, numRuns: 300 },

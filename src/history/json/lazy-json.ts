@@ -1,4 +1,4 @@
-import { stringifyExactJson } from '../../support/exact-numbers.js';
+import { parseWithExactNumbers, stringifyExactJson } from '../../support/exact-numbers.js';
 
 /**
  * An immutable JSON object from an in-process program. It is serialized only when its text is needed, and code in the
@@ -22,13 +22,13 @@ export function createLazyJson(fields: Fields): LazyJson {
   copiedSize = 0;
   const copy = copyObject(fields, 1);
   return copy === undefined
-    ? { text: stringifyExactJson(fields), fields: undefined, estimatedSize: -1 }
+    ? serializeToLazyJson(fields)
     : { text: undefined, fields: copy, estimatedSize: copiedSize };
 }
 
 /** Serializes `fields` at once. That is cheaper than `createLazyJson` if only the text will be needed. */
 export function serializeToLazyJson(fields: Fields): LazyJson {
-  return { text: JSON.stringify(fields), fields: undefined, estimatedSize: -1 };
+  return { text: stringifyExactJson(fields), fields: undefined, estimatedSize: -1 };
 }
 
 export function lazyJsonText(json: LazyJson): string {
@@ -38,13 +38,13 @@ export function lazyJsonText(json: LazyJson): string {
 
 /** Returns the fields. Every call returns the same object, so do not modify it. */
 export function lazyJsonFields(json: LazyJson): Fields {
-  json.fields ??= JSON.parse(json.text!) as Fields;
+  json.fields ??= parseWithExactNumbers(json.text!) as Fields;
   return json.fields;
 }
 
 /** Returns fields that the caller may modify. */
 export function copyLazyJsonFields({ text, fields, estimatedSize }: LazyJson): Fields {
-  return estimatedSize < 0 ? JSON.parse(text!) : copyObject(fields!, 1)!;
+  return estimatedSize < 0 ? parseWithExactNumbers(text!) : copyObject(fields!, 1)!;
 }
 
 /** Objects nested deeper than this are serialized immediately. */

@@ -1,4 +1,5 @@
 import { copyLazyJsonFields, type LazyJson, lazyJsonFields, lazyJsonText } from '../../history/json/lazy-json.js';
+import { parseWithExactNumbers } from '../../support/exact-numbers.js';
 import type { Body, EventFields, Message } from './message.js';
 
 /** A message from a built-in or hosted program in this process. It can be routed without being serialized. */
@@ -10,13 +11,13 @@ export interface Envelope {
 
 /** Decodes a message for a node. The caller may retain it and modify it. */
 export function decodeMessage(payload: Uint8Array | Envelope): Message {
-  if (payload instanceof Uint8Array) return JSON.parse(decodeUtf8(payload));
+  if (payload instanceof Uint8Array) return parseWithExactNumbers(decodeUtf8(payload));
   return { src: payload.src, dest: payload.dest, body: copyLazyJsonFields(payload.body) as Body };
 }
 
 /** Decodes the fields of a local event, including `kind`. */
 export function decodeEvent(payload: Uint8Array | LazyJson): EventFields {
-  return payload instanceof Uint8Array ? JSON.parse(decodeUtf8(payload)) : lazyJsonFields(payload);
+  return payload instanceof Uint8Array ? parseWithExactNumbers(decodeUtf8(payload)) : lazyJsonFields(payload);
 }
 
 /** Returns the payload's wire format. */

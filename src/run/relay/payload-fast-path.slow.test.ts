@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { copyLazyJsonFields, createLazyJson, lazyJsonFields, lazyJsonText } from '../../history/json/lazy-json.js';
 import { payloadSize } from '../../hosts/node-api/envelope.js';
+import { parseWithExactNumbers } from '../../support/exact-numbers.js';
 import { scanPayload } from './payload.js';
 import { scanFields } from './payload-fast-path.js';
 
@@ -55,7 +56,7 @@ test('a lazy JSON value agrees with JSON.stringify in text, fields and approxima
       const lazy = createLazyJson({ ...fields });
       // JSON needs at most six bytes per character.
       expect(Buffer.byteLength(text)).toBeLessThanOrEqual(6 * payloadSize(lazy));
-      expect([lazyJsonFields(lazy), copyLazyJsonFields(lazy)]).toEqual([JSON.parse(text), JSON.parse(text)]);
+      expect([lazyJsonFields(lazy), copyLazyJsonFields(lazy)]).toEqual([text, text].map(parseWithExactNumbers));
       expect(lazyJsonText(lazy)).toBe(text);
     }),
     { seed: 1, numRuns: 2000 },

@@ -1,7 +1,7 @@
 import { canonicalJson } from '../../history/json/exact-json.js';
 import type { Envelope } from '../../hosts/node-api/envelope.js';
+import { decodeMessage } from '../../hosts/node-api/envelope.js';
 import { keyedRandom, randomSequence } from '../../hosts/node-api/random.js';
-import { decodeExactMessage } from './decode-exact.js';
 
 /** The body of a request to a service, or of its reply. */
 export type ServiceBody = Readonly<Record<string, unknown>>;
@@ -29,7 +29,7 @@ export function startService(
 ): ServiceHandler {
   const service = HARNESS_SERVICES[name]!.create(randomSequence(keyedRandom(seed, 'service', name)));
   return (payload) => {
-    const { src, body } = decodeExactMessage(payload);
+    const { src, body } = decodeMessage(payload);
     const reply = service(body, src);
     if (reply === undefined) return;
     const fields = canonicalJson({ ...reply, in_reply_to: body.msg_id });

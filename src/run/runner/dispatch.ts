@@ -3,13 +3,12 @@ import { ASKED_MEMBER, HARNESS, harnessOf } from '../../history/event.js';
 import { createLazyJson } from '../../history/json/lazy-json.js';
 import { traitsOf } from '../../history/traits.js';
 import type { HostListener } from '../../hosts/host.js';
-import { type Envelope, payloadBytes, payloadSize } from '../../hosts/node-api/envelope.js';
+import { decodeMessage, type Envelope, payloadBytes, payloadSize } from '../../hosts/node-api/envelope.js';
 import type { ClientProcess } from '../clients/client-process.js';
 import type { FailureDetector } from '../failure-detector.js';
 import type { NodeAction } from '../faults/fault.js';
 import type { FloodLimit } from '../flood/flood-limit.js';
 import type { NodeSetup } from '../node-setup.js';
-import { decodeExactMessage } from '../relay/decode-exact.js';
 import { scanPayload } from '../relay/payload.js';
 import type { OrderClaims } from '../relay/publication.js';
 import type { Relay } from '../relay/relay.js';
@@ -114,7 +113,7 @@ export function deliverMessage(
     clientProcess.replyDelivered(inReplyTo, type);
     return run.host.deliver(to, incarnation, delivery, payload);
   }
-  const message = decodeExactMessage(payload);
+  const message = decodeMessage(payload);
   // The history has this field, but it is no part of the result.
   if (traitsOf(run.system.spec).redirectsRequests) Reflect.deleteProperty(message.body, ASKED_MEMBER);
   if (to !== harnessOf(run.header)) clients.sessions.get(to)?.receive(message);
@@ -174,7 +173,7 @@ function handleClientPublication(
     run.record({ v: 'run', k: 'misbehaved', node: from, life: incarnation, why });
     return;
   }
-  const message = decodeExactMessage(payload);
+  const message = decodeMessage(payload);
   if (message.body.type === 'init_ok') supervisor.initialized(from, message.body.features);
   else if (client.isCurrent(incarnation)) client.receive(message);
 }

@@ -55,6 +55,21 @@ const ping = write(
   `{scenario: ping, system: ${pings}, nodes: {count: 1}, steps: [{client: c1, at: n1, do: ping}], checks: [protocol]}`,
 );
 
+const TOKEN = '18446744073709551615';
+const TIME = '1700000000.123456789';
+const tokens = write(
+  'tokens.yaml',
+  `{system: ${pings}, nodes: {count: 2}, steps: [{client: c1, at: n1, do: ping}], checks: [protocol]}`,
+);
+const forwarder = write(
+  'forwarder.mjs',
+  `${SERVE} serve((node) => ({
+    ping: (request) => node.send('n2', { type: 'pass', token: ${TOKEN}n, time: JSON.rawJSON('${TIME}') }, ({ body }) =>
+      node.reply(request, { type: 'ping_ok', token: body.token, time: body.time })),
+    pass: (request) => node.reply(request, { type: 'pass_ok', token: request.body.token, time: request.body.time }),
+  }));`,
+);
+
 /** Each program calls `fail`, which throws on line 5 of the file, after a type that shifts the compiled lines. */
 const FAILURES = {
   'a handler': 'ping: fail',
@@ -76,6 +91,13 @@ describe.each(HOSTS)('in $host', ({ host, flags, test }) => {
 
     test(`a bank recovers from crashes on ${transport}`, async () => {
       expect(await run(crashes, `node ${raft}`, ...on)).toMatchObject(PASSED);
+    });
+
+    test(`numbers keep their digits through two nodes on ${transport}`, async () => {
+      const { code, out } = await run(tokens, `node ${forwarder}`, ...on, '--json');
+      const history = readFileSync(JSON.parse(out).runs[0].history, 'utf8');
+      const result = history.split('\n').find((line) => line.includes('"k":"ok"') && line.includes('"token"'));
+      expect([code, result]).toEqual([0, expect.stringContaining(`"token":${TOKEN},"time":${TIME}`)]);
     });
 
     test(`a node that consumes messages in its own order gives true evidence on ${transport}`, async () => {

@@ -1,7 +1,8 @@
 import { type LazyJson, serializeToLazyJson } from '../../../history/json/lazy-json.js';
 import { parseBrokerAddress } from '../../../nats/address.js';
 import { connectNats } from '../../../nats/client.js';
-import { type Envelope, payloadText } from '../../node-api/envelope.js';
+import { parseWithExactNumbers } from '../../../support/exact-numbers.js';
+import { decodeUtf8, type Envelope, payloadText } from '../../node-api/envelope.js';
 import type { Message } from '../../node-api/message.js';
 import { BATCH_DEST, createBatcher, EVENT_DEST, formatBatchLine, OVERSIZED_DEST } from '../batch.js';
 import { readDeliveryHeader } from '../order-headers.js';
@@ -62,8 +63,7 @@ export async function connectToBroker({ guard, end }: ServedProcess): Promise<Se
     listen(consume) {
       client.subscribe(inbox, (message) => {
         guard(() => {
-          const { buffer, byteOffset, length } = message.data;
-          const received: Message | Message[] = JSON.parse(Buffer.from(buffer, byteOffset, length).toString());
+          const received: Message | Message[] = parseWithExactNumbers(decodeUtf8(message.data));
           let delivery = readDeliveryHeader(message);
           for (const one of Array.isArray(received) ? received : [received]) consume(delivery++, one);
         });
@@ -87,7 +87,7 @@ const SAMPLE_INIT =
 
 function parseMessage(line: string): Message | undefined {
   try {
-    const message = JSON.parse(line);
+    const message = parseWithExactNumbers(line);
     return typeof message?.body?.type === 'string' ? message : undefined;
   } catch {
     return undefined;
