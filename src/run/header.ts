@@ -9,9 +9,9 @@ import { conditionsOf, faultModelOf } from '../scenario/conditions.js';
 import type { PlannedNode, Scenario } from '../scenario/scenario.js';
 import { listSectionRequests } from '../scenario/section.js';
 import { VERSION } from '../support/package-root.js';
+import { protectDeclaredSecrets } from './declared-secrets.js';
 import { sectionDriverOf } from './drivers/section-driver.js';
 import { listStepOperations } from './expectations.js';
-import { protectInheritedSecrets } from './inherited-secrets.js';
 import { recordSystem } from './recorded-system.js';
 import { testbedOf } from './testbed.js';
 
@@ -60,7 +60,7 @@ export function createRunHeader(
     ...(where.date && { date: where.date }),
     identities: where.identities,
   };
-  protectInheritedSecrets(scenario, header);
+  protectDeclaredSecrets(scenario, header);
   return header;
 }
 

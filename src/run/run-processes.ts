@@ -1,4 +1,5 @@
 import { fileSink } from '../history/io/recorder/sinks.js';
+import { addLoginSecret } from '../hosts/process/node-launcher.js';
 import { createProcessHost } from '../hosts/process/process-host.js';
 import type { Broker } from '../nats/broker.js';
 import { openBroker, parseBrokerChoice } from '../nats/open-broker.js';
@@ -60,6 +61,7 @@ export async function runProcesses(
 ): Promise<Pick<RunResult, 'stepRows' | 'broken' | 'silent'>> {
   const { external } = host as ProcessHostChoice;
   const system = scenario.definition;
+  if (broker?.kind === 'url') addLoginSecret(broker.harness, true);
   const header = createRunHeader(scenario, system, { run, host: 'nats', identities: broker?.identities ?? 'enforced' });
   let sealed: () => void = () => {};
   let failure: { error: unknown } | undefined;

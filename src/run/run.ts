@@ -1,4 +1,5 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { customAlphabet } from 'nanoid';
 import { concludeIncomplete } from '../../checkers/core/obligations/conclude.js';
@@ -13,6 +14,7 @@ import { maskSecrets } from '../support/redact.js';
 import { replaceFile } from '../support/replace-file.js';
 import { slugify } from '../support/slug.js';
 import { checkRun } from './check-run.js';
+import { refuseLateSecrets, UnmaskableSecretError } from './declared-secrets.js';
 import { createScenarioDriver } from './drivers/scenario-driver.js';
 import { RunNotStartedError } from './not-started-error.js';
 import { sinkRecorderFactory } from './recording.js';
@@ -61,6 +63,7 @@ export async function runScenario(
     const outcome =
       recorded?.outcome ??
       (await RUN_ON_HOST[options.host.kind](scenario, { ...options, ...evidence.options }, control, place));
+    if (recorded === undefined) refuseLateSecrets(path);
     writeNodeOutput(folder, outcome.output, testbed);
     const checked = recorded?.checked;
     if (checked !== undefined) return { ...base, history: path, ...outcome, ...checked };
@@ -81,6 +84,7 @@ export async function runScenario(
     // The native simulator repeats such a run under the same name. A live run cannot be repeated.
     if (error instanceof LinkLimitError && isAutomaticSimulator(scenario) && scenario.live === undefined)
       rmSync(folder, { recursive: true, force: true });
+    if (error instanceof UnmaskableSecretError) cleanups.push(() => rm(folder, { recursive: true, force: true }));
     if (!(error instanceof RunNotStartedError)) throw error;
     const verdict = concludeIncomplete(error.message);
     return { ...base, stepRows: [], checks: [], unmet: [], verdict, asExpected: false, broken: error.message };

@@ -28,7 +28,7 @@ test.each([
   ['production-key-1', 'in production, got production-k', 'in production, got ***'],
   ['first-line\nsecond-line', '1 first-line\n2 second-line', '1 ***\n2 ***'],
 ])('masks the secret %j', (value, text, masked) =>
-  expect(createMasker([{ value, name: 'DB_PASS' }]).mask(text)).toBe(masked),
+  expect(createMasker([{ value, name: 'DB_PASS', isWithheld: true }]).mask(text)).toBe(masked),
 );
 
 test('finds secrets by the names of variables, and within their values', () => {

@@ -29,6 +29,10 @@ const SECRET_VARIABLE = new RegExp(
 const SETTING_VARIABLE =
   /(?<!webhook)_(?:file|path|dir|ur[il]|endpoint|name|type|header|length|limit|ttl|timeout|seconds|ms)$/i;
 
+/** A name such as ROUTING_KEY or TOKEN_ISSUER. */
+const DOUBTFUL_VARIABLE =
+  /(?:routing|partition|cache|sort|primary|public|shard|queue|lock|idempotency)_key$|(?:^|_)(?:password|token)_[a-z]/i;
+
 /** The password of a URL, a bearer token, or the value after a name such as `PGPASSWORD=`, `token: ` or `--password `. */
 const PASSWORDS = new RegExp(
   `(://[^\\s:/@]*:)([^\\s]{1,512})(?=@)|(${SECRET_NAME}(?:=(?!>)|"?: +|":(?="))|--(?:password|token) +|Bearer +)("[^"]*"|'[^']*'|[^\\s"'&;]+)`,
@@ -78,9 +82,11 @@ export interface Secret {
   isIssued?: boolean | undefined;
   /** Whether it is only in the caller's environment, and no program has inherited it. */
   isWithheld?: boolean | undefined;
-  /** Whether it is known to occur in no ordinary data, although it looks like a word. See src/run/inherited-secrets.ts. */
-  isInherited?: boolean | undefined;
-  /** Whether it is also an ordinary word of the output, and so is masked only where it stands as a password. */
+  /** Whether it is known to occur in no ordinary data, although it looks like a word. See src/run/declared-secrets.ts. */
+  isUnambiguous?: boolean | undefined;
+  /** Whether its name may also be that of a setting, so that a run does not refuse it. */
+  mayBeSetting?: boolean | undefined;
+  /** Whether it is public, as is a password that equals its user's name, and so is masked only where it stands as a password. */
   isCommon?: boolean | undefined;
 }
 
@@ -101,8 +107,10 @@ export function addSecrets(added: readonly Secret[]): void {
     const known = secrets.get(secret.value);
     const isCommon = known?.isCommon || secret.isCommon;
     const isWithheld = secret.isWithheld && (known === undefined || known.isWithheld) ? true : undefined;
-    const isInherited = known?.isInherited || secret.isInherited;
-    if (isInherited !== known?.isInherited) masker = undefined;
+    const isUnambiguous = known?.isUnambiguous || secret.isUnambiguous;
+    const declarations = [secret, known ?? []].flat().filter((one) => !one.isWithheld);
+    const mayBeSetting = declarations.every((one) => one.mayBeSetting);
+    if (isUnambiguous !== known?.isUnambiguous || mayBeSetting !== known?.mayBeSetting) masker = undefined;
     if (known === undefined || isCommon !== known.isCommon || isWithheld !== known.isWithheld) masker = undefined;
     if (secret.value.trim() !== '')
       secrets.set(secret.value, {
@@ -110,7 +118,8 @@ export function addSecrets(added: readonly Secret[]): void {
         isIssued: known?.isIssued || secret.isIssued,
         isCommon,
         isWithheld,
-        isInherited,
+        mayBeSetting,
+        isUnambiguous,
       });
   }
   if (secrets.size <= MAX_GENERATED) return;
@@ -119,8 +128,15 @@ export function addSecrets(added: readonly Secret[]): void {
 }
 
 export function addSecretVariables(variables: Readonly<Record<string, string | undefined>>, isIssued?: boolean): void {
-  for (const [name, text = ''] of Object.entries(variables))
-    addSecrets(findVariableSecrets(name, text).map((value) => ({ value, name, isIssued })));
+  const entries = Object.entries(variables);
+  const users = entries.flatMap(([name, text]) => (/user(?:_?name)?$/i.test(name) ? text : []));
+  for (const [name, text = ''] of entries)
+    for (const value of findVariableSecrets(name, text)) {
+      // As in postgres://app:app@host. A longer value is masked everywhere at no risk.
+      const isCommon = /^[a-z _-]+$|^.{1,5}$/i.test(value) && (users.includes(value) || text.includes(`//${value}:`));
+      const mayBeSetting = value === text.trim() && DOUBTFUL_VARIABLE.test(name);
+      addSecrets([{ value, name, isIssued, isCommon: isCommon || undefined, mayBeSetting }]);
+    }
 }
 
 /** Adds the secrets in the caller's environment. */
@@ -190,8 +206,13 @@ export function matchesMasked(masked: string, text: string): boolean {
 export function createMasker(list: readonly Secret[]) {
   // The longest is first, because it may contain another.
   const forms = list.flatMap(listForms).sort((a, b) => b.length - a.length);
-  const inherited = list.filter(({ isInherited }) => isInherited).map(({ value }) => value);
-  const isWord = (form: string) => WORD_OR_NUMBER.test(form) && !inherited.includes(form);
+  // A run refuses a declared word unless it is unambiguous, but members and outside commands print before it has decided.
+  const declared = list
+    .filter(
+      ({ name, isWithheld, mayBeSetting, isUnambiguous }) => isUnambiguous || (name && !isWithheld && !mayBeSetting),
+    )
+    .flatMap(({ value }) => (/^\d+$/.test(value) ? [] : value));
+  const isWord = (form: string) => WORD_OR_NUMBER.test(form) && !declared.includes(form);
   const distinctive = forms.filter((form) => !isWord(form));
   // A word or number must stand alone, so that paths, times and the commands in a report stay valid.
   const alone = (word: string) =>

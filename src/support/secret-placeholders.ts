@@ -5,11 +5,11 @@
  * and numbers never change, so a checker cannot tell the difference. A scenario gets back the secrets that its files name.
  *
  * A secret such as `postgres`, `1234` or `lock taken` may also be a word of a protocol or a rule, which must stay as it is.
- * It is replaced only where it stands as a password, unless a program inherits it: the run has then made sure that it is no such word.
+ * It is replaced only where it stands as a password, unless a run has made sure that it is no such word (see declared-secrets.ts).
  */
 
 import { getOrCreate } from './collections.js';
-import { reviveExactNumber, stringifyExactJson } from './exact-numbers.js';
+import { parseWithExactNumbers, stringifyExactJson } from './exact-numbers.js';
 import { currentMasker, listSecrets, quoteForRegExp, type Secret, WORD_OR_NUMBER } from './redact.js';
 
 export const PLACEHOLDER_START = '<masked ';
@@ -32,7 +32,7 @@ interface Spelling {
 }
 
 function listSpellings(
-  { value, name = 'password', isCommon, isWithheld, isInherited }: Secret,
+  { value, name = 'password', isCommon, isWithheld, isUnambiguous }: Secret,
   vocabulary: string,
 ): Spelling[] {
   const label = name.replace(/[^\w ]/g, '');
@@ -44,7 +44,7 @@ function listSpellings(
   const isPhrase = /^[a-z _-]+$/i.test(value) && (isWithheld || vocabulary.includes(`"${value}"`));
   const isTerm = isPhrase || /^[a-z]+[ _][a-z]+$/.test(value);
   const mayBeData = isTerm || value.length < MIN_LENGTH || WORD_OR_NUMBER.test(value);
-  if (isCommon || (mayBeData && !isInherited))
+  if (isCommon || (mayBeData && !isUnambiguous))
     return [spell(value, '', ':', '@'), spell(value, '', `${name}=`), spell(value, '', `"${name}":"`, '"')];
   const inJson = (text: string) => JSON.stringify(text).slice(1, -1);
   const lines = value.split(/\s*\n\s*/).filter(({ length }) => length >= MIN_CUT_LENGTH);
@@ -162,7 +162,7 @@ function findSpelling(whole: string, { text, label, before, after }: Spelling) {
 export function withPlaceholders<Value>(document: Value): Value {
   const lines = Buffer.from(stringifyExactJson(document));
   const masked = createPlaceholderWriter().maskJson(lines);
-  return masked.equals(lines) ? document : JSON.parse(masked.toString(), reviveExactNumber);
+  return masked.equals(lines) ? document : parseWithExactNumbers(masked.toString());
 }
 
 const PLACEHOLDER = new RegExp(`${ESCAPED_START}|${PLACEHOLDER_START}([\\w ]+)>`, 'g');

@@ -55,12 +55,17 @@ export function createLocalLauncher(options: LocalLauncherOptions): NodeLauncher
         TOUCHSTONE_EVENTS: eventSubject(run, node, incarnation),
         TOUCHSTONE_DATA_DIR: createDataFolder(folder, node),
       };
-      const login = credentials?.password ?? credentials?.user;
-      const name = isUserLogin ? "the broker's login" : undefined;
-      if (login !== undefined) addSecrets([{ value: login, name, isIssued: true }]);
+      addLoginSecret(credentials, isUserLogin);
       return startProcess({ command, environment, folder, name: `${node}.${incarnation}`, now }, onExit);
     },
   };
+}
+
+/** A login without a password is a token. */
+export function addLoginSecret(credentials: NatsCredentials | undefined, isUserLogin: boolean): void {
+  const value = credentials?.password ?? credentials?.user;
+  if (value !== undefined)
+    addSecrets([{ value, name: isUserLogin ? "the broker's login" : undefined, isIssued: true }]);
 }
 
 export const dataFolderOf = (runFolder: string, node: string): string => join(runFolder, `${node}.data`);

@@ -24,7 +24,13 @@ export function requireModuleFile(path: string): Exports {
   return createLoader(followLinks(path))(followLinks(path));
 }
 
+const importedModules = new Set<string>();
+
+/** Returns the files that this process has passed to `importModuleFile`, such as those of `--checker`. */
+export const listImportedModules = (): string[] => [...importedModules];
+
 export async function importModuleFile(path: string): Promise<Exports> {
+  importedModules.add(path);
   return isTypeScriptFile(path) ? createLoader(followLinks(path)).import(followLinks(path)) : importNatively(path);
 }
 

@@ -6,7 +6,7 @@ import { globSync } from 'tinyglobby';
 import { toSatisfy } from '../../../src/api/jest.js';
 import { run } from '../../../src/api/run.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import { addSecretVariables, resetSecrets } from '../../../src/support/redact.js';
+import { addSecrets, resetSecrets } from '../../../src/support/redact.js';
 import { runCli } from '../../support/cli/run-cli.js';
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'many-runs-')));
@@ -138,7 +138,7 @@ describe('secrets', () => {
     const [drawn] = await fc.sample(fc.subarray(WORDS, { minLength: 1 }), { seed: 1, numRuns: 1 });
     for (const values of [['postgres', 'redis'], drawn]) {
       resetSecrets();
-      for (const value of values) addSecretVariables({ DB_PASSWORD: value });
+      addSecrets(values.map((value) => ({ name: 'DB_PASSWORD', value, isWithheld: true })));
       const { code } = await touchstone(`${SEARCH} --seeds 12 --no-shrink --known ./${known}`);
       expect([values, code]).toEqual([values, expected]);
     }
@@ -146,7 +146,7 @@ describe('secrets', () => {
 
   test('in the name of a crash stay out of reports, kept files and shards', async () => {
     const { touchstone, find, read } = openProject('crash-names');
-    addSecretVariables({ DB_PASSWORD: 'postgres' });
+    addSecrets([{ name: 'DB_PASSWORD', value: 'postgres', isWithheld: true }]);
     const results = [
       await touchstone(`${SEARCH} --seeds 12 --save-failures ./kept --json --junit ./runs/j.xml`),
       await touchstone(`${SEARCH} --seeds 12 --known ./kept --shard 1/1 --json`),

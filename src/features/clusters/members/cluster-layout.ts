@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { isSecretField } from '../../../history/secret-fields.js';
 import { quoteForSh } from '../../../support/quote-for-sh.js';
-import { addSecrets, addSecretVariables } from '../../../support/redact.js';
+import { addSecrets, addSecretVariables, findVariableSecrets, listSecrets } from '../../../support/redact.js';
 import { listFixedPorts, requestLoopbackPorts } from '../adapter/api/member-ports.js';
 import { expandMemberTemplate, type TemplateScope } from '../adapter/api/member-template.js';
 import {
@@ -44,22 +44,31 @@ export function listTerminalMembers(plan: MembersPlan): string[] {
   return planMembers(plan).flatMap(({ name, group }) => (group.terminal ? name : []));
 }
 
-/** `check` and `show` start no member, but must mask its `env`. A value with a placeholder is added when it is expanded. */
+/** The passwords of countless example files. They protect nothing, and are common words of requests, logs and paths. */
+const PUBLIC_PASSWORDS = 'password secret example test changeme admin root guest postgres mysql'.split(' ');
+
+/** A run must know the secrets before it starts a member, and `check` and `show` start none. Placeholders are added once expanded. */
 export function addMemberSecrets(section: MembersPlan['members'] | undefined): void {
   for (const [name, { user, password, database }] of Object.entries(section?.groups ?? {})) {
     if (password === undefined) continue;
-    const isCommon = /^[a-z]{1,10}$/.test(password) || [name, user, database].includes(password);
+    const isCommon = [name, user, database, ...PUBLIC_PASSWORDS].includes(password);
     addSecrets([{ value: password, name: `the password of ${name}`, isCommon }]);
   }
-  for (const group of [section, ...Object.values(section?.groups ?? {})])
-    for (const [name, value] of Object.entries(group?.env ?? {}))
-      if (!`${value}`.includes('{')) addSecretVariables({ [name]: `${value}` });
+  for (const group of [section, ...Object.values(section?.groups ?? {})]) {
+    const variables = Object.entries(group?.env ?? {}).map(([name, value]) => [name, `${value}`]);
+    const literal = variables.filter(([name, text]) => !findVariableSecrets(name, text).join().includes('{'));
+    addSecretVariables(Object.fromEntries(literal));
+  }
+  // Compose has files for the names of users and databases too, and `{file:PATH}` takes each for a secret.
+  const names = Object.values(section?.groups ?? {}).flatMap(({ user, database }) => [user, database]);
+  addSecrets(listSecrets().flatMap((secret) => (names.includes(secret.value) ? { ...secret, isCommon: true } : [])));
 }
 
 /** A server may echo or log the value of a header such as `X-Api-Key`. */
 export function addRequestSecrets(requests: MembersPlan['requests'] = {}): void {
   for (const [name, text] of Object.values(requests).flatMap(({ headers }) => Object.entries(headers)))
-    if (isSecretField(name, text) && !text.includes('{')) addSecrets([{ name, value: text.replace(/^\w+ /, '') }]);
+    if (isSecretField(name, text) && !text.includes('{'))
+      addSecrets([{ name, value: text.replace(/^\w+ /, ''), mayBeSetting: true }]);
 }
 
 /** Also sets the login and the `url` of the members whose group has them. */

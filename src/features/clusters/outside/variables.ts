@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { readCallerVariables } from '../../../support/inherited-variables.js';
+import { pickVariables, readCallerVariables } from '../../../support/inherited-variables.js';
 import { addSecrets, addSecretVariables, findPasswords } from '../../../support/redact.js';
 import type { OutsidePlan } from '../faults/outside-plan.js';
 
@@ -30,6 +30,8 @@ export function createOutsideVariables(
   let fromFile: Record<string, string> = {};
   const commands = [plan.setup, plan.teardown, ...Object.values(plan.faults).flatMap(({ begin, end }) => [begin, end])];
   const passwords = commands.flatMap((command) => findPasswords(command?.text ?? ''));
+  const referenced = commands.flatMap((command) => listReferencedVariables(command?.text ?? ''));
+  addSecretVariables(pickVariables(inherited, referenced));
   addSecrets(passwords.map((value) => ({ value, name: 'an outside command', isIssued: true })));
 
   function values(): Record<string, string> {

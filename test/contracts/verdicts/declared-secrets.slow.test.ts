@@ -1,4 +1,4 @@
-/** A secret that a node inherits reaches no output, whatever it looks like, or else the run is refused. */
+/** A secret that a node inherits reaches no output, whatever it looks like, or else the run is refused. The clusters feature tests the other sources. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -43,4 +43,11 @@ test.each([
   await expect(runProject(withPassword(password))).rejects.toThrow(
     new RegExp(`exited with 2: .*the secret in DB_PASSWORD cannot be masked .* because ${why}`),
   );
+});
+
+test('a password that a file of --checker mentions is refused', async () => {
+  const project = withPassword('auditor');
+  const rule = "export const always = { roles: ({ result }) => assert.notEqual(result.role, 'auditor') };";
+  const rules = { ...project.rules, 'roles.mjs': rule };
+  await expect(runProject({ ...project, rules, checkers: ['roles.mjs'] })).rejects.toThrow('also occurs in roles.mjs');
 });
