@@ -59,7 +59,7 @@ const TOKEN = '18446744073709551615';
 const TIME = '1700000000.123456789';
 const tokens = write(
   'tokens.yaml',
-  `{system: ${pings}, nodes: {count: 2}, steps: [{client: c1, at: n1, do: ping}], checks: [protocol]}`,
+  `{system: ${pings}, nodes: {count: 2}, steps: [{client: c1, at: n1, do: ping, expect: {token: ${TOKEN}}}], checks: [protocol]}`,
 );
 const forwarder = write(
   'forwarder.mjs',
