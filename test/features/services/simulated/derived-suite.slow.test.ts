@@ -23,7 +23,7 @@ const findBug = (bug: string) => conform('--sim', '--fail-fast', '--no-shrink', 
 
 testConsumer('finds a handler that is not idempotent, and prints a command that repeats it', async () => {
   const { code, out } = await findBug('not-idempotent');
-  expect(out).toMatch(/shipped 2 times.\nScenario \d+: order: crash of n1 after KV create shipped and before ACK/);
+  expect(out).toMatch(/shipped 2 times\..*\nScenario \d+: order: crash of n1 after KV create shipped and before ACK/);
   expect(code).toBe(1);
   const [, ...command] = /npx touchstone (run) (\S+)/.exec(out)!;
   expect((await runCli([...command, '--out', folder])).code).toBe(1);
