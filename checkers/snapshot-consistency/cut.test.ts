@@ -17,13 +17,17 @@ interface Style {
   isReturned?: boolean;
   /** Each transfer is sent twice, under one ID. */
   resends?: boolean;
+  /** Transfers have no ID that Touchstone knows. */
+  omitsId?: boolean;
+  /** Each node reports what it has sent minus what it has received, as in Mattern's algorithm. */
+  reportsCounts?: boolean;
   /** All transfers have the same ID, as if one request were executed again and again. */
   reusesId?: boolean;
 }
 
 type Choice = [action: number, node: number, pick: number];
 
-function createSystem({ isNaive, isReturned, resends, reusesId }: Style) {
+function createSystem({ isNaive, isReturned, resends, omitsId, reportsCounts, reusesId }: Style) {
   const events: object[] = [];
   const nodes = NODES.map((id) => ({ id, balance: INITIAL, state: undefined as number | undefined, seq: 0, seen: 0 }));
   type Node = (typeof nodes)[number];
@@ -44,7 +48,8 @@ function createSystem({ isNaive, isReturned, resends, reusesId }: Style) {
     const amount = 2 ** transfers++;
     from.balance -= amount;
     for (let copy = 0; copy <= Number(resends ?? false); copy++) {
-      emit(from, { v: 'relay', k: 'send', to: to.id, type: 'pay', tx: reusesId ? 't' : `t${amount}` }, { amount });
+      const id = omitsId ? {} : { tx: reusesId ? 't' : `t${amount}` };
+      emit(from, { v: 'relay', k: 'send', to: to.id, type: 'pay', ...id }, { amount });
       inFlight.push({ from, to, seq: from.seq, amount, isAfterCut: from.state !== undefined });
     }
   }
@@ -68,17 +73,20 @@ function createSystem({ isNaive, isReturned, resends, reusesId }: Style) {
         { v: 'client', k: 'invoke', node: 'c1', body: '{"do":"snapshot","at":"n1"}' },
         { v: 'client', k: 'ok', node: 'c1', body: JSON.stringify({ balances, channels: amount }) },
       );
+    else if (reportsCounts)
+      for (const node of nodes)
+        emit(node, { v: 'node', k: 'channel' }, { snapshot: 's', amount: INITIAL - node.state! });
     else emit(nodes[0], { v: 'node', k: 'channel' }, { snapshot: 's', amount });
     return hasOrphan;
   }
   return { events, nodes, inFlight, record, pay, receive, finish };
 }
 
-function check(events: readonly object[], header: Partial<Header> = {}): string {
+function check(events: readonly object[], header: Partial<Header> = {}, loss = true): string {
   const spec = {
     ...minimalHeader().spec,
     open: true as const,
-    tolerates: { loss: true, duplication: true, reordering: true, crashes: false },
+    tolerates: { loss, duplication: true, reordering: true, crashes: false },
     transit: { message: 'pay' },
     snapshots: { begin: 'snapshot', record: 'record', channel: 'channel' },
   };
@@ -99,7 +107,7 @@ function play(style: Style, choices: readonly Choice[]) {
     else pay(nodes[index], nodes[(index + 1 + (pick % 2)) % NODES.length]);
   }
   const hasOrphan = finish();
-  return { hasOrphan, verdict: check(events) };
+  return { hasOrphan, verdict: check(events, {}, !style.omitsId) };
 }
 
 const schedules = fc.array(fc.tuple(fc.nat(7), fc.nat(2), fc.nat(11)), { minLength: 15, maxLength: 30 });
@@ -107,6 +115,7 @@ const schedules = fc.array(fc.tuple(fc.nat(7), fc.nat(2), fc.nat(11)), { minLeng
 test.each<[string, Style, RegExp]>([
   ['that nodes report', {}, /^fail cut$/],
   ['whose transfers are sent again', { resends: true }, /^fail cut$/],
+  ['whose transfers are sent again without an ID', { resends: true, omitsId: true }, /^fail cut$/],
   ['whose transfers share an ID', { reusesId: true }, /^fail cut$/],
   ['that a client gets', { isReturned: true }, /^(fail cut|unknown)$/],
 ])('a snapshot %s passes exactly if its cut is consistent', async (_, style, wrongVerdict) => {
@@ -122,17 +131,33 @@ test.each<[string, Style, RegExp]>([
   expect(new Set(wrongCuts).size).toBe(2);
 });
 
-test('a node that holds a transfer back is not accused', () => {
-  const { events, nodes, record, pay, receive, finish } = createSystem({});
+/** n2 consumes the transfers of 1 and 2, and then records a balance that differs by `error` from their sum. */
+function recordAfterTwoTransfers(style: Style, error: number): object[] {
+  const { events, nodes, record, pay, receive, finish } = createSystem(style);
   const [n1, n2, n3] = nodes;
   pay(n1, n2);
   pay(n3, n2);
+  pay(n1, n3);
   receive(0);
   receive(0);
-  n2.balance -= 1;
+  n2.balance += error;
   record(n2);
   finish();
+  return events;
+}
+
+const BY_TOTALS = /^pass the snapshots were checked by their totals/;
+
+test.each<Style>([{}, { reportsCounts: true }])('a node that holds a transfer back passes (%j)', (style) => {
+  expect(check(recordAfterTwoTransfers(style, -1))).toMatch(BY_TOTALS);
+});
+
+test('a state with more money than its node has consumed does not pass', () => {
+  expect(check(recordAfterTwoTransfers({}, 1))).toBe('unknown');
+});
+
+test('collected states without a cut are undecided, unless reordering may have made a node hold a transfer back', () => {
+  const events = recordAfterTwoTransfers({ isReturned: true }, -1);
   expect(check(events)).toBe('unknown');
-  const conditions = { ...minimalHeader().conditions, reordering: true };
-  expect(check(events, { conditions })).toMatch(/^pass the snapshots were checked by their totals/);
+  expect(check(events, { conditions: { ...minimalHeader().conditions, reordering: true } })).toMatch(BY_TOTALS);
 });

@@ -4,14 +4,22 @@
  * point with the recorded balance, such that no point includes a transfer that its sender's point does not. The search starts where
  * the states were shown and rolls receivers back, as in Garg and Waldecker's detection of conjunctive predicates (1994).
  *
- * A node that applies a transfer late, or sends one again, has other balances than its messages imply. Finding no cut therefore
- * proves a violation only if every node reported exactly the balance that its timeline had at that moment.
+ * A node that applies a transfer late, or debits one before it sends it, has less money than its messages imply. Finding no cut
+ * therefore proves a violation only if every node reported exactly the balance that its timeline had at that moment.
  */
 
 import type { History } from '../../src/history/history.js';
+import { canonicalJson } from '../../src/history/json/exact-json.js';
 import { createFieldScanner, parseNumberAt } from '../../src/history/json/field-scanner.js';
 import { addIfAbsent, groupByKey } from '../../src/support/collections.js';
-import { addExact, type ExactNumber, isNegative, subtractExact, sumExact } from '../../src/support/exact-numbers.js';
+import {
+  addExact,
+  type ExactNumber,
+  isBelow,
+  isNegative,
+  subtractExact,
+  sumExact,
+} from '../../src/support/exact-numbers.js';
 import { firstAbove } from '../../src/support/numbers.js';
 import { possibleConsumptionOf } from '../analysis/consumption.js';
 import { rowsOfKind } from '../analysis/event-index.js';
@@ -22,7 +30,7 @@ import { oncePerHistory } from '../analysis/once-per-history.js';
 import { clientOperationsOf } from '../analysis/operations.js';
 import { type FindingsBuilder, step } from '../core/findings.js';
 import { findUntoleratedFault } from '../core/preconditions.js';
-import { formatSnapshot, type ShownSnapshot } from './shown-snapshots.js';
+import { formatSnapshot, type ShownPart, type ShownSnapshot } from './shown-snapshots.js';
 
 interface SentTransfer {
   row: number;
@@ -42,6 +50,8 @@ interface TimelinePoint {
 interface Timeline {
   points: TimelinePoint[];
   rows: number[];
+  /** The transfers that the node consumed, in order. */
+  credits: { transfer: SentTransfer; row: number }[];
 }
 
 /**
@@ -51,7 +61,7 @@ interface Timeline {
 function buildTimelines(history: History, idOf: (send: number) => string): Timeline[] | undefined {
   const { nodes, accounts } = history.header;
   const timelines = nodes.map(
-    (node): Timeline => ({ points: [{ balance: accounts[node], received: [] }], rows: [-1] }),
+    (node): Timeline => ({ points: [{ balance: accounts[node], received: [] }], rows: [-1], credits: [] }),
   );
   const amountField = createFieldScanner(history, ['amount']);
   const transfers = new Map<number, SentTransfer>();
@@ -75,12 +85,13 @@ function buildTimelines(history: History, idOf: (send: number) => string): Timel
   function onConsumed(delivery: number, row: number): void {
     const transfer = transfers.get(history.ref[delivery]);
     if (transfer === undefined || !addIfAbsent(consumed, transfer)) return;
-    const { points, rows } = timelines[indexOfNode(delivery)];
+    const { points, rows, credits } = timelines[indexOfNode(delivery)];
     const { balance, received: earlier } = points.at(-1)!;
     const received = [...earlier];
     if (transfer.point > (earlier[transfer.sender]?.transfer.point ?? 0)) received[transfer.sender] = { transfer, row };
     points.push({ balance: addExact(balance, transfer.amount), received });
     rows.push(row);
+    credits.push({ transfer, row });
   }
 
   const { count, at, delivery } = possibleConsumptionOf(history);
@@ -93,14 +104,16 @@ function buildTimelines(history: History, idOf: (send: number) => string): Timel
   return consumed.size > 0 && isReadable ? timelines : undefined;
 }
 
-/** A message that repeats a transaction ID may be a retransmission, or a second payment for a repeated request. Both are tried. */
+/** A message that repeats a transaction ID, or else a whole body, may be a retransmission or a second payment. Both are tried. */
 const readingsOf = oncePerHistory((history): Timeline[][] => {
   const { tx, to } = history;
   const sends = transferSendsOf(history);
-  const byTransaction = (send: number) =>
-    tx[send] < 0 ? `${send}` : `${nodeAt(history, send)} ${to[send]} ${tx[send]}`;
-  const hasRepeats = new Set(Array.from(sends, byTransaction)).size < sends.length;
-  return [String, ...(hasRepeats ? [byTransaction] : [])]
+  function byContent(send: number): string {
+    const content = tx[send] < 0 ? canonicalJson({ ...history.body(send), msg_id: null }) : tx[send];
+    return `${nodeAt(history, send)} ${to[send]} ${content}`;
+  }
+  const hasRepeats = new Set(Array.from(sends, byContent)).size < sends.length;
+  return [String, ...(hasRepeats ? [byContent] : [])]
     .map((idOf) => buildTimelines(history, idOf))
     .filter((timelines) => timelines !== undefined);
 });
@@ -147,6 +160,22 @@ function hasConsistentCut(
   return true;
 }
 
+/**
+ * Whether the states, each recorded where it was reported, could be a consistent cut of nodes that hold money back. No state may
+ * then exceed what its node had consumed, without the transfers that were sent after their senders' states.
+ */
+function isWithinReportedCut(timelines: readonly Timeline[], states: readonly ShownPart[]): boolean {
+  return timelines.every(({ points, rows, credits }, node) => {
+    const { member, place, amount, row: reported } = states[node];
+    const beyondCut = credits.filter(
+      ({ transfer, row }) => row <= reported && transfer.row > states[transfer.sender].row,
+    );
+    const { balance } = points[firstAbove(rows, reported) - 1];
+    const limit = subtractExact(balance, sumExact(beyondCut.map(({ transfer }) => transfer.amount)));
+    return member === place && !isBelow(limit, amount);
+  });
+}
+
 /** Rule `cut`, for a snapshot with the right total. Returns false if the history shows too little to check it. */
 export function checkShownCut(findings: FindingsBuilder, snapshot: ShownSnapshot): boolean {
   const { history } = findings;
@@ -183,6 +212,7 @@ export function checkShownCut(findings: FindingsBuilder, snapshot: ShownSnapshot
     return true;
   }
   if (checkChannelSigns(findings, snapshot)) return true;
+  if (!snapshot.isReturned && readings.some(({ timelines }) => isWithinReportedCut(timelines, states))) return false;
   // Members need not report every message, and a node may hold a transfer back until the earlier ones have arrived.
   if (memberEvidenceOf(history) !== undefined || hasOccurred(history, 'loss', 'reordering')) return false;
   findings.unjudged(
@@ -205,10 +235,11 @@ const hasNegativeTransfers = oncePerHistory((history: History): boolean => {
 
 /**
  * A program that computes a channel as "sent minus received" always gets the right total, but a wrong cut can make that difference
- * negative. Returns true if it has reported such a channel.
+ * negative. Returns true if it has reported such a channel. An amount without a sender may be one node's own count of what it has sent
+ * and received, as in Mattern's algorithm, so only the sum of those must not be negative.
  */
 function checkChannelSigns({ history, violation }: FindingsBuilder, snapshot: ShownSnapshot): boolean {
-  for (const parts of groupByKey(snapshot.channels, ({ place }) => place).values()) {
+  for (const parts of groupByKey(snapshot.channels, ({ place, hasSender }) => (hasSender ? place : '')).values()) {
     const amount = sumExact(parts.map((part) => part.amount));
     if (!isNegative(amount) || hasNegativeTransfers(history) || findUntoleratedFault(history) !== undefined) continue;
     violation(

@@ -23,6 +23,8 @@ export interface ShownPart {
   name: string;
   /** The account, or the two ends of the channel. */
   place: string;
+  /** Whether the event names the channel's sender. */
+  hasSender?: boolean;
   /** NaN if it cannot be read. */
   amount: ExactNumber;
   /** The amount as it was shown. */
@@ -111,6 +113,7 @@ export function readReportedSnapshots(history: History): ShownSnapshot[] {
         member,
         name: typeof snapshot === 'string' ? snapshot : JSON.stringify(snapshot),
         place,
+        hasSender: 'from' in body!,
         value,
         amount: addUp(value),
       };
