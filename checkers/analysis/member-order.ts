@@ -1,4 +1,6 @@
 import type { History } from '../../src/history/history.js';
+import { parseDuration } from '../../src/support/parse-duration.js';
+import { runMilestonesOf } from './incarnations.js';
 import type { MemberEvent } from './member-events.js';
 
 /**
@@ -65,11 +67,21 @@ export function whyOrderIsUncertain(history: History, rows: readonly number[]): 
 }
 
 /** A program may sleep for seconds between its steps, and only its clients keep a run from ending. */
-const LONG_SILENCE = 10e9;
+export const LONG_SILENCE = 10e9;
 
 /** Returns a warning if members were active so shortly before the event `row` that they may not have finished. */
 export function warnStillActive(history: History, row: number, unfinished: string): string | undefined {
   const last = memberEvidenceOf(history)?.lastEvent;
   if (last === undefined || history.time[row] - history.time[last] >= LONG_SILENCE) return undefined;
   return `${unfinished} when the run ended, but the members were still active. Set limits.quiet to 20s to find out whether they finish`;
+}
+
+/** The default of `limits.settle`, in ns. */
+const DEFAULT_SETTLE_LIMIT = 30e9;
+
+/** Whether the run went on without faults for all of `limits.settle` after the event `row`. It waits no longer for active members. */
+export function hasOutlastedSettleLimit(history: History, row: number): boolean {
+  const { healed, settled } = runMilestonesOf(history);
+  const limit = parseDuration(Object(history.header.scenario).limits?.settle) ?? DEFAULT_SETTLE_LIMIT;
+  return history.time[settled] - history.time[Math.max(row, healed)] >= limit;
 }

@@ -1,11 +1,17 @@
+import type { History } from '../../src/history/history.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
-import { warnStillActive } from '../analysis/member-order.js';
+import { hasOutlastedSettleLimit, warnStillActive } from '../analysis/member-order.js';
 import { nameCause, step } from '../core/findings.js';
 import { NOT_SETTLED } from '../core/preconditions.js';
 import type { ObservedSnapshot, SnapshotContext } from './analysis.js';
 
-/** A part counts one recording for its state, and one for the channel from each other node. */
 const isFullyRecorded = ({ parts }: ObservedSnapshot) => parts.every(({ completedAt }) => completedAt >= 0);
+
+/** Describes an incomplete snapshot whose last event is `row`, if the run has waited for it as long as it may. */
+export function describeOverdueSnapshot(history: History, title: string, row: number): string | undefined {
+  if (!hasOutlastedSettleLimit(history, row)) return undefined;
+  return `${title} made no progress for all of limits.settle, while members stayed active. If it may take so long, raise limits.settle`;
+}
 
 /** Rule `complete`: a snapshot that began must be complete by the time the system settles. */
 export function checkSnapshotCompletes({
@@ -28,6 +34,8 @@ export function checkSnapshotCompletes({
   }
   const warning = warnStillActive(analysis.history, settled, `snapshot ${name} was incomplete`);
   if (warning !== undefined) {
+    const overdue = describeOverdueSnapshot(analysis.history, `snapshot ${name}`, Math.max(first, snapshot.last));
+    if (overdue !== undefined) return findings.unjudged('complete', 'incomplete-history', overdue, 'unfinished');
     const isOvertaken = analysis.snapshots.some((other) => other.first > snapshot.last && isFullyRecorded(other));
     return isOvertaken
       ? findings.unjudged('complete', 'incomplete-history', warning, 'unfinished')

@@ -70,6 +70,12 @@ function algorithm(
   ];
   return reports.map(([ms, member, kind, fields]) => [ms, member, kind, fields, printed]);
 }
+/** Moves a run of the algorithm after a first one, whose transfer has changed the balances. */
+const runAgain = (reports: MemberReport[]) =>
+  reports.map(([ms, member, kind, fields]): MemberReport => {
+    const balance = member === 'n1' ? 13 : 4;
+    return [ms + 20, member, kind, kind === 'record' ? { ...fields, balance } : fields!];
+  });
 /** n1 closes its channel before the marker arrives. */
 const closingEarly = (reports: MemberReport[]) =>
   inTimeOrder(reports.slice(0, -1), [reports.at(-1)!.with(0, 7.5) as MemberReport]);
@@ -174,6 +180,17 @@ const CASES: MemberCase[] = [
     SELF_STARTED,
   ],
   ['but not of an old one', [...states(0, [10, 7], 'a'), END], /^fail total/, SELF_STARTED],
+  [
+    'not even after a send without a reported receipt',
+    [[0, 'n1', 'send', { to: 'n2', type: 'hello' }], ...states(1, [10, 7], 'a'), END],
+    /^fail total/,
+    SELF_STARTED,
+  ],
+  [
+    'a last snapshot that hangs while members stay active is undecided',
+    [...states(0, [10, 10], 'a'), ...states(100, [10], 'b'), [59_000, 'n1', 'other'], END],
+    /^unknown snapshot b made no progress for all of limits.settle/,
+  ],
 
   // Faults
   [
@@ -363,15 +380,13 @@ const CASES: MemberCase[] = [
     /^unknown/,
   ],
   [
+    'a channel that stays open for all of limits.settle is undecided',
+    [...algorithm(undefined), ...runAgain(algorithm(undefined, 3, 't').toSpliced(5, 1)), [59_000, 'n1', 'other'], END],
+    /^unknown snapshot t made no progress/,
+  ],
+  [
     'a channel that stays open while a later snapshot completes is undecided',
-    [
-      ...algorithm(undefined).toSpliced(5, 1),
-      ...algorithm(undefined, 3, 't').map(([ms, member, kind, fields]): MemberReport => {
-        const balance = member === 'n1' ? 13 : 4;
-        return [ms + 20, member, kind, kind === 'record' ? { ...fields, balance } : fields!];
-      }),
-      [40, '', 'settled'],
-    ],
+    [...algorithm(undefined).toSpliced(5, 1), ...runAgain(algorithm(undefined, 3, 't')), [40, '', 'settled']],
     /^unknown snapshot s was incomplete when the run ended/,
   ],
   [

@@ -1,16 +1,21 @@
 import type { History } from '../../src/history/history.js';
 import { rowsOfKind } from '../analysis/event-index.js';
+import { LONG_SILENCE, memberEvidenceOf } from '../analysis/member-order.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
 
 /** In ns. A node may need this long to act on a message. */
 const HANDLING_TIME = 1e9;
 
-/** The time at which the oldest message that never arrived was sent, or else the end of the history. */
+/**
+ * The time at which the oldest message in flight was sent, or else the end of the history. A member need not report a receipt, so its
+ * old messages do not count.
+ */
 const cutOffTimeOf = oncePerHistory((history): number => {
   const ended = new Set(
     ['deliver', 'drop'].flatMap((kind) => Array.from(rowsOfKind(history, 'relay', kind), (row) => history.ref[row])),
   );
-  const inFlight = rowsOfKind(history, 'relay', 'send').find((row) => !ended.has(row));
+  const earliest = memberEvidenceOf(history) === undefined ? 0 : history.time[history.length - 1] - LONG_SILENCE;
+  const inFlight = rowsOfKind(history, 'relay', 'send').find((row) => !ended.has(row) && history.time[row] >= earliest);
   return history.time[inFlight ?? history.length - 1];
 });
 

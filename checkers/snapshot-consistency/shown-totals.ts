@@ -19,6 +19,7 @@ import type { Findings } from '../core/checker.js';
 import { createFindings, type FindingsBuilder, step } from '../core/findings.js';
 import { findNearMiss } from '../core/member-output.js';
 import { findUntoleratedFault, NOT_SETTLED } from '../core/preconditions.js';
+import { describeOverdueSnapshot } from './completion.js';
 import { checkShownCut } from './cut.js';
 import { isSnapshotRequest } from './names.js';
 import { mayBeInterrupted } from './self-started.js';
@@ -60,15 +61,18 @@ export function checkShownTotals(history: History, snapshots: readonly ShownSnap
     if (lacksParts && mayBeInterrupted(history, last)) continue;
     const mayGrow = !isReturned && lacksParts && (!isWhole || mayStillRecord(history, snapshot));
     const unfinished = mayGrow ? whyMayBeUnfinished(history) : undefined;
+    const overdue = unfinished && describeOverdueSnapshot(history, title, last);
     const doubt = findDoubt(history, snapshot, snapshots, subtractExact(total, initial));
     if (untolerated !== undefined && (untolerated.row < last || isBelow(total, initial)))
       findings.unjudged('total', 'precondition', untolerated.why);
     else if (
       unfinished !== undefined &&
+      overdue === undefined &&
       !isWhole &&
       !snapshots.some((other) => whole.includes(other) && spanOf(other).first > last)
     )
       findings.qualify(unfinished);
+    else if (overdue !== undefined) findings.unjudged('total', 'incomplete-history', overdue, 'unfinished');
     else if (doubt !== undefined) findings.unjudged('total', 'ambiguous', `${title} ${doubt}`);
     else if (unfinished !== undefined) findings.unjudged('total', 'ambiguous', unfinished);
     else {
