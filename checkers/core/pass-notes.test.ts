@@ -115,6 +115,17 @@ test('a member that waits for the lock while others keep taking it is undecided 
   expect(checkAfter(31)).toMatch(/^unknown n1 was still waiting for the critical section .* raise limits.settle$/);
 });
 
+test('a member that waits as long in a fair queue passes', () => {
+  const reports: MemberReport[] = [
+    ...['n2', 'n3', 'n1'].map((member): MemberReport => [0, member, 'request']),
+    ...writtenSection('n2', 1, 20_000),
+    ...writtenSection('n3', 20_001, 40_000),
+    [40_000, '', 'settled'],
+  ];
+  const mutualExclusion = { request: 'request', enter: 'enter', leave: 'leave' };
+  expect(checkMembers('mutual-exclusion', reports, { mutualExclusion })).toBe('pass');
+});
+
 test('a member that drops an acknowledged transfer is undecided in a short run', () => {
   const transfer = (ms: number, tx: string, members: string[]): MemberReport[] => [
     [ms, 'n1', 'invoke', { do: 'transfer', tx, from: 'n1', to: 'n2', amount: 1 }],

@@ -3,11 +3,10 @@ import type { History } from '../../src/history/history.js';
 import { isUpdateIn } from '../../src/history/updates.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { firstAbove } from '../../src/support/numbers.js';
-import { parseDuration } from '../../src/support/parse-duration.js';
 import { actorAt } from '../analysis/asked-members.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
-import { isPrintedEvent, mayBeReordered, memberEvidenceOf } from '../analysis/member-order.js';
+import { hasOutlastedSettleLimit, isPrintedEvent, mayBeReordered, memberEvidenceOf } from '../analysis/member-order.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
 import { clientOperationsOf } from '../analysis/operations.js';
 import { describeUnreadLeave } from './printed.js';
@@ -125,8 +124,14 @@ export function mayNeedNoLock(history: History, operation: number): boolean {
   return !isUpdateIn(history.header.spec, args(operation)) || result(operation).result === 'refused';
 }
 
-/** The default of `limits.settle`, in ns. */
-const DEFAULT_SETTLE_LIMIT = 30e9;
+/** Whether the members that entered since a request took one turn each, the last of them recently. A fair lock may be that slow. */
+function isQueueMoving(history: History, requested: number, sections: readonly CriticalSection[]): boolean {
+  const turns = sections.filter(({ entered = -1 }) => entered > requested);
+  return (
+    new Set(turns.map(({ node }) => node)).size === turns.length &&
+    turns.some(({ entered }) => !hasOutlastedSettleLimit(history, entered!))
+  );
+}
 
 /**
  * Members that take a lock by themselves always have a section open. The run waits for each one that is open after the workload, so
@@ -137,10 +142,17 @@ export function describeStarvation(
   { node, lock, requested, entered }: CriticalSection,
   sections: readonly CriticalSection[],
 ): string | undefined {
-  const { healed, settled } = runMilestonesOf(history);
-  const limit = parseDuration(Object(history.header.scenario).limits?.settle) ?? DEFAULT_SETTLE_LIMIT;
   const since = entered ?? requested!;
-  if (history.time[settled] - history.time[Math.max(since, healed)] < limit) return undefined;
+  if (!hasOutlastedSettleLimit(history, since)) return undefined;
+  if (
+    entered === undefined &&
+    isQueueMoving(
+      history,
+      since,
+      sections.filter((other) => other.lock === lock),
+    )
+  )
+    return undefined;
   if (!sections.some((other) => other.lock === lock && other.left !== undefined)) return undefined;
   const state = entered === undefined ? 'waiting for' : 'inside';
   return `${node} was still ${state} the critical section of event ${since} when limits.settle ended, while members stayed active. If that may take so long, raise limits.settle`;

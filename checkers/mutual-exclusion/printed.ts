@@ -81,7 +81,7 @@ function splitIntoRuns(events: readonly MemberEvent[]): MemberEvent[][] {
 }
 
 function describeUnreadEnter({ member, row }: MemberEvent): string {
-  return `no printed line shows that ${member} entered the critical section that it left at event ${row}. Either it skipped the lock, or it can enter in another way. Match that line too`;
+  return `no printed line shows that ${member} entered the critical section that it left at event ${row}. Unless it skipped the lock, match its other way to enter, or let the pattern for leaving match one line of each section`;
 }
 
 export function describeUnreadLeave(member: string, row: number): string {
