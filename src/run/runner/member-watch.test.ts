@@ -8,15 +8,16 @@ const SECOND = 1e9;
 const SECTIONS = {
   mutualExclusion: { request: 'want', enter: 'in', leave: 'out', key: 'lock' },
   snapshots: { begin: 'photo', record: 'saved' },
+  postings: { post: 'post' },
 };
 
-/** An event is written as `SECOND MEMBER KIND [LOCK]`. The system settles at second 10. Returns the second at which the wait ends. */
+/** An event is written as `SECOND MEMBER KIND [LOCK or TX]`. The system settles at second 10. Returns the second at which the wait ends. */
 function findEndOfWait(events: readonly string[], sections: object = SECTIONS): number | undefined {
   const host = createEventQueue();
   const header = { ...minimalHeader(), nodes: ['n1', 'n2'], spec: { ...minimalHeader().spec, ...sections } };
   const watch = createMemberWatch(header as Header);
-  for (const [second, member, kind, lock] of events.map((text) => text.split(' '))) {
-    const body = JSON.stringify({ member, event: { kind, lock } });
+  for (const [second, member, kind, name] of events.map((text) => text.split(' '))) {
+    const body = JSON.stringify({ member, event: { kind, lock: name, tx: name } });
     const k = kind === 'crashes' ? 'member-loss' : 'member-event';
     host.schedule(Number(second) * SECOND, () => watch.observe({ v: 'run', k, body }, host.now));
   }
@@ -43,6 +44,9 @@ test.each<[string, string[], number]>([
   ['all members have recorded their states', ['8 n1 saved', '9 n2 saved'], 10],
   ['a member never records its state', ['9 n1 saved'], 39],
   ['a member records its state late, and may still report channels', ['9 n1 saved', '15 n2 saved'], 45],
+  ['a replica applies a transfer late', ['1 n1 post a', '2 n2 post a', '9 n1 post b', '15 n2 post b'], 15],
+  ['a replica never applies one', ['1 n1 post a', '2 n2 post a', '9 n1 post b'], 39],
+  ['each member reports only its own transfers', ['1 n1 post a', '9 n2 post b'], 10],
 ])('if %s, the run waits accordingly', (_, events, end) => {
   expect(findEndOfWait(events)).toBe(end);
 });
