@@ -85,7 +85,10 @@ export function readClientOperations(
     const time = Number.isNaN(op.time) ? events.count : op.time;
     if (orphan !== undefined) {
       if (op.type === IMPORTED_KIND.invoke) throw missingInvokeError(orphan);
-      if (!isIncluded(op)) continue;
+      if (!isIncluded(op)) {
+        noteSkippedResult(events, op);
+        continue;
+      }
       beginOperation(source, events, client, op);
       client.openInvoke = addImportedEvent(events, IMPORTED_KIND.invoke, client.process, -1, time, op.start, op.start);
     }
@@ -97,7 +100,8 @@ export function readClientOperations(
       continue;
     }
     validateCompletion(client, op, tokens);
-    if (client.openInvoke !== SKIPPED) {
+    if (client.openInvoke === SKIPPED) noteSkippedResult(events, op);
+    else {
       const row = addImportedEvent(events, op.type, client.process, client.openInvoke, time, op.start, op.end);
       onEnd(client, op.type - 1, row, op.value, events);
     }
@@ -116,6 +120,10 @@ export function readClientOperations(
     );
   }
   return events;
+}
+
+function noteSkippedResult({ skippedResults }: ImportedEvents, { type, f, value }: OperationMap): void {
+  if (type === IMPORTED_KIND.ok && value >= 0) skippedResults.add(f);
 }
 
 /**
