@@ -19,7 +19,7 @@ export type LedgerResponse = { line: number } & (
   | { kind: 'transfer'; succeeded: boolean }
   | { kind: 'balance'; value: number }
   | { kind: 'table'; cells: [account: string, value: number][] }
-  | { kind: 'chain'; entries: TransferTuple[] }
+  | { kind: 'chain'; entries: (TransferTuple & { line: number })[] }
 );
 
 /**

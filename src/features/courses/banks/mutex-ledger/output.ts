@@ -11,6 +11,7 @@ import { createDamageFinder } from '../common/damage-finder.js';
 import { createOutputHeader } from '../common/output-header.js';
 import { describeIgnoredLines, formatUnreadLines } from '../common/unread-lines.js';
 import { readLedgerInput } from './input.js';
+import { describeBrokenLink } from './output-links.js';
 import {
   collectLedgerValues,
   type LedgerRequest,
@@ -92,7 +93,7 @@ export function readLedgerOutput(
   );
 
   if (requests.some(({ kind }) => kind === 'chain') && /hash|prev/i.test(output.text))
-    warn('the hashes of the blockchain are not checked');
+    warn('the hashes of the blockchain are not recomputed');
 
   // If all amounts are whole dollars, messages show the same numbers as the output.
   const later = match.readLater?.() ?? [];
@@ -100,7 +101,8 @@ export function readLedgerOutput(
   const scale = amounts.every(Number.isInteger) ? 1 : CENTS;
   if (scale === CENTS) warn('amounts in this report are in cents');
   const toUnits = (dollars: number) => Math.round(dollars * scale);
-  const events = pairs.flatMap(([request, response]) => toEvents(request, response, toUnits));
+  const lines = output.text.split('\n');
+  const events = pairs.flatMap(([request, response]) => toEvents(request, response, toUnits, lines));
   const unread = explainUnknown(requests[match.answers.length], match.conflict, facts, values, requests, output.text);
   if (unread !== undefined)
     events.push(...toOperation('1', { do: 'balance' }, { unread, ...(values.length > 0 && { line: values[0].line }) }));
@@ -216,7 +218,12 @@ function toOperation(account: string, request: object, reply: object): object[] 
   ];
 }
 
-function toEvents(request: LedgerRequest, response: LedgerResponse, toUnits: (dollars: number) => number): object[] {
+function toEvents(
+  request: LedgerRequest,
+  response: LedgerResponse,
+  toUnits: (dollars: number) => number,
+  lines: readonly string[],
+): object[] {
   const { line } = response;
   const misprint = (why: string) => [{ v: 'run', k: 'misprint', why, body: { line } }];
   if (request.kind === 'transfer' && response.kind === 'transfer') {
@@ -248,7 +255,11 @@ function toEvents(request: LedgerRequest, response: LedgerResponse, toUnits: (do
   const printed = format(response.entries);
   const expected = format(request.entries);
   const whose = request.client === undefined ? '' : ` of client ${request.client}`;
-  return [expected, format(request.entries.toReversed())].includes(printed)
-    ? []
-    : misprint(`the printed blockchain${whose} has ${printed}, but the successful transfers were ${expected}`);
+  if (![expected, format(request.entries.toReversed())].includes(printed))
+    return misprint(`the printed blockchain${whose} has ${printed}, but the successful transfers were ${expected}`);
+  const brokenLink = describeBrokenLink(
+    lines,
+    response.entries.map((block) => block.line),
+  );
+  return brokenLink === undefined ? [] : misprint(brokenLink);
 }

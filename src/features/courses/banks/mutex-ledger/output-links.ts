@@ -1,0 +1,59 @@
+/**
+ * Checks the links of a printed chain. Programs serialize blocks differently, so no hash is recomputed. A block's printed `hash` need
+ * not even be what the next `prev` refers to: it may be a proof of work. So a link counts as broken only if another one holds, or if
+ * all blocks have the same `prev`.
+ */
+
+const LABELED_HASH =
+  /(?<![a-z])(?:(prev(?:ious)?(?:[ _-]?block)?(?:[ _-]?hash)?)|hash)\W{1,4}(?:0x)?([\da-f]{6,}|0+|none|null|nil)\b/gi;
+
+interface PrintedHashes {
+  prevs: string[];
+  hashes: string[];
+}
+
+function readHashes(lines: readonly string[]): PrintedHashes {
+  const found: PrintedHashes = { prevs: [], hashes: [] };
+  for (const [, prev, value] of lines.join('\n').matchAll(LABELED_HASH))
+    found[prev === undefined ? 'hashes' : 'prevs'].push(value.toLowerCase());
+  return found;
+}
+
+/** A block may have lines before and after that of its transfer. Returns each way to divide them that gives every block its hashes. */
+function listReadings(lines: readonly string[], blockLines: readonly number[]): PrintedHashes[] {
+  const count = blockLines.length;
+  const linesPerBlock = Math.max(1, blockLines[1] - blockLines[0]);
+  return Array.from({ length: linesPerBlock }, (_, before) => {
+    const [first, last] = [blockLines[0], blockLines[count - 1]].map((line) => line - 1 - before);
+    return readHashes(lines.slice(Math.max(0, first), last + linesPerBlock));
+  }).filter(({ prevs, hashes }) => prevs.length === count && (hashes.length === count || hashes.length === 0));
+}
+
+/** A program may shorten either hash, but not to the "0" that stands for no block. */
+function isSameHash(one: string, other: string): boolean {
+  return one.length > 1 && other.length > 1 && (one.startsWith(other) || other.startsWith(one));
+}
+
+/** Describes a broken link of the chain whose transfers are on `blockLines`, which count from 1. */
+export function describeBrokenLink(lines: readonly string[], blockLines: readonly number[]): string | undefined {
+  if (blockLines.length < 2) return undefined;
+  const problems = listReadings(lines, blockLines).map((reading) => findBrokenLink(reading, blockLines));
+  return problems.includes(undefined) ? undefined : problems[0];
+}
+
+function findBrokenLink({ prevs, hashes }: PrintedHashes, blockLines: readonly number[]): string | undefined {
+  // The newest block may come last or first.
+  const orders = [1, -1].map((distance) =>
+    hashes.flatMap((hash, i) => {
+      const prev = prevs[i + distance];
+      return prev === undefined ? [] : { hash, prev, line: blockLines[i + distance], holds: isSameHash(hash, prev) };
+    }),
+  );
+  if (orders.some((links) => links.length > 0 && links.every(({ holds }) => holds))) return undefined;
+  const broken = orders.find((links) => links.some(({ holds }) => holds))?.find(({ holds }) => !holds);
+  if (broken !== undefined)
+    return `the block on output line ${broken.line} has the previous hash ${broken.prev}, but the block before it has the hash ${broken.hash}`;
+  return new Set(prevs).size === 1
+    ? `every block of the printed blockchain has the previous hash ${prevs[0]}`
+    : undefined;
+}
