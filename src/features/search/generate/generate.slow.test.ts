@@ -104,3 +104,13 @@ test('some runs isolate a node under load, and no later fault can repair the dam
   expect(runs.length).toBeGreaterThan(2);
   for (const { faults } of runs) expect(faults.map(({ fault }) => fault)).toEqual(['partition']);
 });
+
+test('the generated network does not use up a patience that the system states', () => {
+  const usual = searchSpaceOf(SYSTEMS['mutex-ledger']!);
+  const definition = { ...usual.pilot.definition, limits: { patience: '180s' } };
+  const profile = { ...usual.profile, maxDelayMs: 60_000 };
+  const findLongestDelay = (space: ScenarioSpace) =>
+    Math.max(...seedsUpTo(20).map((seed) => drawRunBasis(space, seed).meanDelay));
+  expect(findLongestDelay({ ...usual, profile })).toBeGreaterThan(10_000);
+  expect(findLongestDelay({ ...usual, profile, pilot: { ...usual.pilot, definition } })).toBe(360);
+});

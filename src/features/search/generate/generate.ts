@@ -43,7 +43,8 @@ export function drawRunBasis(space: ScenarioSpace, seed: number) {
   const scale = drawTimeScale(createDraws(seed, 'time scale'), profile);
   const load = drawWorkload(createDraws(seed, 'workload'), pilot, setup, profile, scale);
   const workload = restrictSerialOperations(load, setup, true);
-  const meanDelay = profile.maxDelayMs * Math.min(1, scale / profile.scaleMs) * draw.pick(DELAYS);
+  const usualDelay = profile.maxDelayMs * Math.min(1, scale / profile.scaleMs) * draw.pick(DELAYS);
+  const meanDelay = Math.min(usualDelay, longestMeanDelayOf(space));
   const length = drawStormLength(draw, scale, profile);
   const context: FaultContext = {
     ...describeParticipants(space, setup, workload.clients),
@@ -52,6 +53,15 @@ export function drawRunBasis(space: ScenarioSpace, seed: number) {
   };
   const isLeaderCluster = 'lead' in profile.events && pilot.nodes.length > 2;
   return { ...space, seed, setup, workload, meanDelay, length, context, isLeaderCluster };
+}
+
+/** A request may need ten hops, and behind a queue each takes five times the mean. Those then use a tenth of the patience. */
+const DELAYS_PER_PATIENCE = 500;
+
+/** A patience that the system states is meant for its nodes, so the generated network must not use it up. Returns ms. */
+function longestMeanDelayOf({ pilot, profile }: ScenarioSpace): number {
+  const patience = parseDuration(pilot.definition.limits?.patience);
+  return patience === undefined || profile.shape.subject !== 'nodes' ? Infinity : patience / 1e6 / DELAYS_PER_PATIENCE;
 }
 
 export function generateIncident(run: RunBasis, incident: Incident | undefined): GeneratedScenario | undefined {
