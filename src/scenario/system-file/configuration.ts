@@ -8,11 +8,12 @@ import type { SystemFileSource } from './source.js';
 
 type Fields = Record<string, unknown>;
 
-const BALANCES_SCHEMA = {
+/** Only the checks of a ledger add decimals exactly. */
+const balancesSchema = (isLedger: boolean) => ({
   description: 'The initial balance of each account.',
   type: 'object',
-  additionalProperties: { type: 'integer', minimum: 0 },
-};
+  additionalProperties: { type: isLedger ? 'number' : 'integer', minimum: 0 },
+});
 
 /** The settings that the checks of a ledger read. Unlike `bank`, a ledger has no default level. */
 const LEDGER_SETTINGS: Record<string, GrammarSchema> = {
@@ -46,6 +47,13 @@ export function compileConfiguration(
       key: true,
       message: '"perNode" cannot be combined with named accounts',
     });
+  for (const [account, balance] of Object.entries(isLedger ? {} : (accounts ?? {})))
+    if (!Number.isInteger(balance))
+      source.report({
+        path: ['accounts', account],
+        message: 'only a ledger with a read of balances may have decimal balances',
+        expected: 'an integer, such as an amount in cents',
+      });
 
   const own = Object.entries(pick(defaults, false)).map(([key, value]) => [key, schemaOfDefault(value)]);
   const balancesOf = (nodes: readonly string[]) =>
@@ -53,7 +61,7 @@ export function compileConfiguration(
   return {
     ...(isLedger && { isDefaultCheck: selectChecksByLevel(document) }),
     configSchema: recordSchema(
-      { ...(accounts && { balances: BALANCES_SCHEMA }), ...Object.fromEntries(own), ...known },
+      { ...(accounts && { balances: balancesSchema(isLedger) }), ...Object.fromEntries(own), ...known },
       [],
     ),
     configure(given, nodes) {

@@ -272,7 +272,7 @@ export function systemFileSchema(registries: Registries, generator: GrammarSchem
       examples: ['[1, 2, 3, 11]'],
     },
     accounts: mapOf(
-      { type: 'integer', minimum: 0, maximum: Number.MAX_SAFE_INTEGER },
+      { type: 'number', minimum: 0, maximum: Number.MAX_SAFE_INTEGER },
       'The initial balance of each account, or `{perNode: BALANCE}` for one account per node, named after it. Nodes receive them as `config.balances`.',
     ),
     operations: { ...mapOf(operationSchema(generator), 'The operations of clients, by name.'), minProperties: 1 },

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import { inProject, type Project, type ProjectDocument } from '../../support/verdicts/project.js';
+import { inProject, type Project, type ProjectDocument, runProject } from '../../support/verdicts/project.js';
 
 const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/verdicts/testdata/numbers');
 const nodeOf = (runtime: string, file: string) => ({ command: [runtime, join(TESTDATA, file)], transport: 'stdio' });
@@ -53,6 +53,7 @@ const NEW_IDS = `export const always = {
 
 test.each<[string, Project, string[]]>([
   ['a ledger with decimal amounts', createLedger(20, [0.1, 0.2, 0.7]), []],
+  ['a ledger with decimal initial balances', createLedger(1.1, [0.1, 0.2, 0.7]), []],
   ['a ledger whose total exceeds 2^53', createLedger(2 ** 52 + 1, [3, 6, 20]), []],
   ['a store with a 64-bit session token', STORE, []],
   [
@@ -85,3 +86,8 @@ test.each<[string, Project, string[]]>([
     expect(await check(result.history)).toMatchObject(expected);
   }),
 );
+
+test('decimal initial balances are refused for a system that is no ledger', async () => {
+  const system = { ...ORDERS, operations: { order: {} }, accounts: { a1: 0.5 } };
+  await expect(runProject({ system, scenario: WORKLOAD })).rejects.toThrow('may have decimal balances');
+});
