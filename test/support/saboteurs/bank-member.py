@@ -11,8 +11,11 @@ clock, vclock, balances = 0, [0] * len(hosts), {}
 
 
 def report(kind, **fields):
-    if behavior != 'reports nothing':
-        events.write(json.dumps({'kind': kind, **fields}) + '\n')
+    line = json.dumps({'kind': kind, **fields}) + '\n'
+    if behavior == 'is slow to store blocks' and me == 3 and kind == 'block':
+        threading.Timer(5, events.write, [line]).start()
+    elif behavior != 'reports nothing':
+        events.write(line)
 
 
 def tick():

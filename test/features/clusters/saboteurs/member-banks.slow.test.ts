@@ -62,6 +62,7 @@ const MATRIX: [Bank, behavior: string, expected: RegExp][] = [
   ],
   ['mutex-ledger', 'ignores the lock', /^FAIL mutual-exclusion\/physical-overlap/],
   ['mutex-ledger', 'diverges', /^FAIL replica-agreement\/fork/],
+  ['mutex-ledger', 'is slow to store blocks', /^PASS.*pass exactly-once/],
   ['mutex-ledger', 'stops following', /^FAIL exactly-once\/everywhere.*n3 never applied.*invariants/],
   ['snapshot-bank', 'is correct', /^PASS.*pass snapshot-consistency.*pass money-conservation.*pass vector-clock/],
   ['snapshot-bank', 'forgets the channels', /^FAIL snapshot-consistency\/channel/],

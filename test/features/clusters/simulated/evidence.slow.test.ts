@@ -50,6 +50,7 @@ async function run({ mode = 'plain', system, scenario, statement = '', isRealTim
 }
 
 const stepAt = (at: string, operation: unknown) => ({ client: at.replace('n', 'c'), at, do: operation });
+const WORK_TOGETHER = { together: [stepAt('n1', 'work'), stepAt('n2', 'work')] };
 const LOCK = {
   system: {
     operations: { work: {} },
@@ -57,7 +58,7 @@ const LOCK = {
     mutualExclusion: { enter: 'locked', leave: 'unlocked', key: 'lock' },
     checks: ['mutual-exclusion'],
   },
-  scenario: { steps: [{ together: [stepAt('n1', 'work'), stepAt('n2', 'work')] }] },
+  scenario: { steps: [WORK_TOGETHER] },
 };
 const BANK = { extends: 'bank', accounts: { a1: 20, a2: 20 }, config: { consistency: 'eventual' } };
 const TRANSFER = { steps: [stepAt('n1', { transfer: { from: 'a1', to: 'a2', amount: 3 } })] };
@@ -76,7 +77,11 @@ const THREAD_DIED = /^UNKNOWN n\d printed an exception at faulty\.py:\d+: KeyErr
 
 const CASES: [name: string, Case, expected: RegExp][] = [
   ['two members hold one lock', LOCK, /^FAIL mutual-exclusion\/physical-overlap.*reports locked/],
-  ['each member holds its own lock', { ...LOCK, mode: 'own locks' }, /^PASS/],
+  [
+    'each member holds its own lock',
+    { ...LOCK, mode: 'own locks', scenario: { steps: [WORK_TOGETHER, WORK_TOGETHER] } },
+    /^PASS/,
+  ],
   [
     "a bank's journals never agree",
     {
