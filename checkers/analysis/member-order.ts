@@ -67,12 +67,12 @@ export function whyOrderIsUncertain(history: History, rows: readonly number[]): 
 }
 
 /** A program may sleep for seconds between its steps, and only its clients keep a run from ending. */
-export const LONG_SILENCE = 10e9;
+export const MEMBER_SILENCE = 10e9;
 
 /** Returns a warning if members were active so shortly before the event `row` that they may not have finished. */
 export function warnStillActive(history: History, row: number, unfinished: string): string | undefined {
   const last = memberEvidenceOf(history)?.lastEvent;
-  if (last === undefined || history.time[row] - history.time[last] >= LONG_SILENCE) return undefined;
+  if (last === undefined || history.time[row] - history.time[last] >= MEMBER_SILENCE) return undefined;
   return `${unfinished} when the run ended, but the members were still active. Set limits.quiet to 20s to find out whether they finish`;
 }
 

@@ -1,6 +1,6 @@
 import type { History } from '../../src/history/history.js';
 import { rowsOfKind } from '../analysis/event-index.js';
-import { LONG_SILENCE, memberEvidenceOf } from '../analysis/member-order.js';
+import { MEMBER_SILENCE, memberEvidenceOf } from '../analysis/member-order.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
 
 /** In ns. A node may need this long to act on a message. */
@@ -14,7 +14,7 @@ const cutOffTimeOf = oncePerHistory((history): number => {
   const ended = new Set(
     ['deliver', 'drop'].flatMap((kind) => Array.from(rowsOfKind(history, 'relay', kind), (row) => history.ref[row])),
   );
-  const earliest = memberEvidenceOf(history) === undefined ? 0 : history.time[history.length - 1] - LONG_SILENCE;
+  const earliest = memberEvidenceOf(history) === undefined ? 0 : history.time[history.length - 1] - MEMBER_SILENCE;
   const inFlight = rowsOfKind(history, 'relay', 'send').find((row) => !ended.has(row) && history.time[row] >= earliest);
   return history.time[inFlight ?? history.length - 1];
 });
