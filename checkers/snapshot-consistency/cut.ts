@@ -134,9 +134,9 @@ const areTimelinesCertain = oncePerHistory((history): boolean => {
   const sends = transferSendsOf(history);
   if (findUntoleratedFault(history) !== undefined || hasOccurred(history, 'crashes')) return false;
   if (spec.tolerates.loss && sends.some((row) => history.tx[row] < 0)) return false;
-  const members = memberEvidenceOf(history);
-  if (members !== undefined)
-    return members.unpaired.length === 0 && !members.events.keys().some((row) => isPrintedEvent(history, row));
+  const evidence = memberEvidenceOf(history);
+  if (evidence !== undefined)
+    return evidence.unpaired.length === 0 && !evidence.events.keys().some((row) => isPrintedEvent(history, row));
   const { exact } = possibleConsumptionOf(history);
   return host === 'sim' || history.processes.every(({ role }, process) => role !== 'node' || exact[process] === 1);
 });
@@ -200,7 +200,8 @@ export function checkShownCut(findings: FindingsBuilder, snapshot: ShownSnapshot
     const { timelines, latest } = reportedAtOnce;
     const receiver = nodes.findIndex((_, node) => findOrphan(timelines, latest, node));
     const { transfer, row } = findOrphan(timelines, latest, receiver)!;
-    const [from, to] = [states[transfer.sender], states[receiver]];
+    const from = states[transfer.sender];
+    const to = states[receiver];
     findings.violation(
       'cut',
       `the state that ${to.place} recorded for ${title} includes a transfer of ${transfer.amount} that ${from.place} sent after recording its own state.`,
