@@ -16,7 +16,7 @@ import { parseScenarios } from '../scenario/parse.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { withCommandCache } from '../support/command-cache.js';
 import { realDelay } from '../support/real-timers.js';
-import { addCallerSecrets } from '../support/redact.js';
+import { addCallerSecrets, withholdDeclaredSecrets } from '../support/redact.js';
 import { describeArgument, optionTypesOf, toOptionFlags, validateOptions } from './arguments.js';
 import { DEFAULT_INVOCATION, resolveCheckerOption } from './check.js';
 import { rememberSourceFile } from './histories.js';
@@ -44,11 +44,15 @@ const COMMON_OPTIONS = [
   ...VERDICT_OPTIONS,
 ] as const satisfies (keyof CommonOptions)[];
 
+let runningCalls = 0;
+
 /** Validates the options of a call, and runs its work. A user error names options, and its stack starts at the caller. */
 export async function performCall<Options extends CommonOptions, T>(
   { apiFunction, name, subject, options, names }: ApiCall<Options, OptionName & keyof Options>,
   work: (request: RunRequest, context: AppContext) => Promise<T>,
 ): Promise<T> {
+  // Another system's secret must neither refuse this call's runs nor garble their histories. Calls that overlap share their secrets.
+  if (runningCalls++ === 0) withholdDeclaredSecrets();
   addCallerSecrets();
   try {
     const all = [...COMMON_OPTIONS, ...names];
@@ -59,6 +63,7 @@ export async function performCall<Options extends CommonOptions, T>(
     const given = [subject, ...Object.values(options ?? {})].filter((value) => typeof value === 'string');
     throw trimUserErrorStack(error, apiFunction, describeInstalledExamples(given));
   } finally {
+    runningCalls--;
     // Processes are not kept for the next call, because the caller may change the node's code before then.
     discardLaunchedProcesses();
   }

@@ -10,8 +10,10 @@ import type { Scenario } from '../scenario/scenario.js';
 import { listPlannedRows } from '../scenario/section.js';
 import { isSystemPath, loadSystemFile } from '../scenario/system-file/load.js';
 import { SYSTEM_SECTIONS } from '../scenario/system-file/section.js';
+import { addSecrets, recordSecrets, type Secret } from '../support/redact.js';
 
-const systemsByPath = new Map<string, System>();
+/** Each loaded system, with the secrets that loading it has found, such as those of an `envFile`. */
+const systemsByPath = new Map<string, { result: System; added: Secret[] }>();
 
 /**
  * Loads a system file, once per process. This runs the user's code, so `path` must come from the command line or from a
@@ -19,13 +21,13 @@ const systemsByPath = new Map<string, System>();
  */
 export function openSystemFile(path: string): System {
   const file = resolve(path);
-  const system = systemsByPath.get(file) ?? {
-    ...loadSystemFile(file, { checkers: CHECKERS }),
-    file,
-  };
+  const loaded =
+    systemsByPath.get(file) ?? recordSecrets(() => ({ ...loadSystemFile(file, { checkers: CHECKERS }), file }));
+  const system = loaded.result;
+  addSecrets(loaded.added);
   ownCheckersOf(system);
   for (const section of listPlannedRows(system, SYSTEM_SECTIONS)) section.open?.(system);
-  systemsByPath.set(file, system);
+  systemsByPath.set(file, loaded);
   return system;
 }
 

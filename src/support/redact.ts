@@ -29,9 +29,9 @@ const SECRET_VARIABLE = new RegExp(
 const SETTING_VARIABLE =
   /(?<!webhook)_(?:file|path|dir|ur[il]|endpoint|name|type|header|length|limit|ttl|timeout|seconds|ms)$/i;
 
-/** A name such as ROUTING_KEY or TOKEN_ISSUER. */
+/** A name such as ROUTING_KEY or TOKEN_ISSUER, but not ACCESS_TOKEN_SECRET. */
 const DOUBTFUL_VARIABLE =
-  /(?:routing|partition|cache|sort|primary|public|shard|queue|lock|idempotency)_key$|(?:^|_)(?:password|token)_[a-z]/i;
+  /(?:routing|partition|cache|sort|primary|public|shard|queue|lock|idempotency)_key$|(?:^|_)(?:password|token)_(?!\w*(?:secret|password|key)$)[a-z]/i;
 
 /** The password of a URL, a bearer token, or the value after a name such as `PGPASSWORD=`, `token: ` or `--password `. */
 const PASSWORDS = new RegExp(
@@ -80,7 +80,7 @@ export interface Secret {
   name?: string | undefined;
   /** Whether the run itself hands it to a program, as it does a broker's login. */
   isIssued?: boolean | undefined;
-  /** Whether it is only in the caller's environment, and no program has inherited it. */
+  /** Whether no program gets it: it is only in the caller's environment, or belongs to an earlier call of the library. */
   isWithheld?: boolean | undefined;
   /** Whether it is known to occur in no ordinary data, although it looks like a word. See src/run/declared-secrets.ts. */
   isUnambiguous?: boolean | undefined;
@@ -102,7 +102,22 @@ const MAX_GENERATED = 500;
 const secrets = new Map<string, Secret>();
 let masker: ReturnType<typeof createMasker> | undefined;
 
+/** One list for each call of `recordSecrets` that is under way. */
+const recordings: Secret[][] = [];
+
+/** Returns the result of `work` with the secrets that it has added, so that a cache of that result can add them again. */
+export function recordSecrets<Result>(work: () => Result): { result: Result; added: Secret[] } {
+  const added: Secret[] = [];
+  recordings.push(added);
+  try {
+    return { result: work(), added };
+  } finally {
+    recordings.pop();
+  }
+}
+
 export function addSecrets(added: readonly Secret[]): void {
+  for (const recording of recordings) recording.push(...added);
   for (const secret of added) {
     const known = secrets.get(secret.value);
     const isCommon = known?.isCommon || secret.isCommon;
@@ -144,6 +159,14 @@ export function addCallerSecrets(): void {
   const variables = (globalThis as { process?: { env: Record<string, string | undefined> } }).process?.env ?? {};
   for (const [name, text = ''] of Object.entries(variables))
     addSecrets(findVariableSecrets(name, text).map((value) => ({ value, name, isWithheld: true })));
+}
+
+/** Treats the secrets of earlier runs like those in the caller's environment, until they are declared again. Reports still mask them. */
+export function withholdDeclaredSecrets(): void {
+  for (const secret of listSecrets().filter(({ name, isWithheld }) => name !== undefined && !isWithheld)) {
+    secrets.set(secret.value, { ...secret, isWithheld: true, isUnambiguous: undefined });
+    masker = undefined;
+  }
 }
 
 /** Forgets all secrets except those in the environment. */

@@ -4,14 +4,20 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
+import { run as runFromLibrary } from '../../../../src/api/run.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { quoteForSh } from '../../../../src/support/quote-for-sh.js';
-import { startCliProcess } from '../../../support/cli/cli-process.js';
+import { resetSecrets } from '../../../../src/support/redact.js';
+import { runCli } from '../../../support/cli/run-cli.js';
 import { unpackPage } from '../../../support/report/unpack-page.js';
 
 const PROGRAM = join(PACKAGE_ROOT, 'test/features/clusters/secrets/testdata/leaky.cjs');
 const parent = mkdtempSync(join(tmpdir(), 'secret-sources-'));
 afterAll(() => rmSync(parent, { recursive: true, force: true }));
+afterEach(() => {
+  for (const name of ['MY_LISTED_TOKEN', 'NAMED_TOKEN']) delete process.env[name];
+  resetSecrets();
+});
 
 interface Declaration {
   members?: { env?: object; [key: string]: unknown };
@@ -36,7 +42,14 @@ const MEMBER_SOURCES: Record<string, (value: string) => Declaration> = {
   FILE_SECRET: (value) => ({ members: { env: { MY_TEXT: '{file:./text.txt}' } }, files: { 'text.txt': value } }),
   'the password of db': (password) => ({
     members: {
-      groups: { db: { command: 'echo x{password}x; sleep 600', password, exports: { MY_DB: '{password}' } } },
+      groups: {
+        db: {
+          command: 'echo x{password}x; echo up; exec sleep 600',
+          ready: 'up',
+          password,
+          exports: { MY_DB: '{password}' },
+        },
+      },
     },
   }),
 };
@@ -49,11 +62,17 @@ const OUTSIDE_SOURCES: typeof MEMBER_SOURCES = {
   NAMED_TOKEN: (value) => ({ outside: { teardown: 'echo "x$NAMED_TOKEN"' }, env: { NAMED_TOKEN: value } }),
 };
 
-/** Runs one request, which fails, so that the reports quote its reply. */
-async function run(declarations: Declaration[], scenarioKeys: object = {}) {
+/** Returns a scenario with one request, which fails, so that the reports quote its reply. */
+function writeProject(declarations: Declaration[], scenarioKeys: object = {}) {
   const merge = (pick: (one: Declaration) => object | undefined) => Object.assign({}, ...declarations.map(pick));
   const env = { PORT: '{port.http}', HOST: '{host}', ...merge(({ members }) => members?.env) };
-  const members = { command: `node ${PROGRAM}`, ports: ['http'], ...merge((one) => one.members), env };
+  const members = {
+    command: `node ${PROGRAM}`,
+    ports: ['http'],
+    ready: 'listening',
+    ...merge((one) => one.members),
+    env,
+  };
   const node = { command: ['node', PROGRAM], transport: 'stdio' };
   const system = declarations[0].members
     ? { operations: { look: { http: 'GET /look' } }, members }
@@ -66,11 +85,17 @@ async function run(declarations: Declaration[], scenarioKeys: object = {}) {
   };
   const cwd = mkdtempSync(join(parent, 'project-'));
   for (const [name, text] of Object.entries<string>(files)) writeFileSync(join(cwd, name), text);
-  const reports = ['html', 'junit', 'markdown', 'csv'].flatMap((format) => [`--${format}`, `runs/report.${format}`]);
-  const { code, out, err } = await startCliProcess(['run', 'scenario.yaml', '--verbose', ...reports], {
-    cwd,
-    env: merge((one) => one.env),
-  }).ended;
+  Object.assign(
+    process.env,
+    merge((one) => one.env),
+  );
+  return { cwd, scenario: join(cwd, 'scenario.yaml'), runs: join(cwd, 'runs') };
+}
+
+async function run(declarations: Declaration[], scenarioKeys?: object) {
+  const { cwd, scenario, runs } = writeProject(declarations, scenarioKeys);
+  const reports = ['html', 'junit', 'markdown', 'csv'].flatMap((format) => [`--${format}`, `${runs}/report.${format}`]);
+  const { code, out, err } = await runCli(['run', scenario, '--verbose', '--out', runs, ...reports]);
   const saved = globSync('runs/**', { cwd, absolute: true }).map((file) => unpackPage(readFileSync(file, 'utf8')));
   return { code, printed: (out + err).replace(/\s+/g, ' '), all: [out, err, ...saved].join('\n') };
 }
@@ -79,8 +104,11 @@ describe.each([
   ['a member', MEMBER_SOURCES, 7],
   ['an outside system', OUTSIDE_SOURCES, 2],
 ])('the secrets of %s', (_, sources, recorded) => {
-  test.each(['zeb#', 'Zebulon#', 'zeb# tail', 'zeb#"'])('are masked if they look like %s', async (shape) => {
-    const declarations = Object.values(sources).map((declare, i) => declare(shape.replace('#', 'abcdefg'[i])));
+  // Only a plain word shows that a source declares its secret. The sources take turns with the other shapes.
+  test.each([[['zeb#']], [['zeb#"', 'zeb# tail', 'Zebulon#']]])('are masked if they look like %j', async (shapes) => {
+    const declarations = Object.values(sources).map((declare, i) =>
+      declare(shapes[i % shapes.length].replace('#', 'abcdefg'[i])),
+    );
     const { code, all } = await run(declarations);
     expect([code, all.match(/.{0,40}zeb[a-gu].{0,40}/gi)]).toEqual([1, null]);
     expect(new Set(all.match(/x(?:db:\/\/app:)?<masked [\w ]+>/g)).size).toBeGreaterThanOrEqual(recorded);
@@ -109,6 +137,19 @@ test('settings and public passwords are not refused', async () => {
   };
   const { code } = await run([{ members: { env } }, MEMBER_SOURCES['the password of db']('password')]);
   expect(code).toBe(1);
+});
+
+test('a name such as ACCESS_TOKEN_SECRET is no setting', async () => {
+  const { printed } = await run([{ members: { env: { ACCESS_TOKEN_SECRET: 'q~z' } } }]);
+  expect(printed).toContain('the secret in ACCESS_TOKEN_SECRET cannot be masked');
+});
+
+test('a call of the library is refused for its own secrets, also the second time, and not for those of earlier calls', async () => {
+  const { scenario, runs: out } = writeProject([MEMBER_SOURCES.FILE_SECRET('q~z')]);
+  await expect(runFromLibrary(scenario, { out })).rejects.toThrow('cannot be masked');
+  const other = { scenario: 'other', system: 'mutex-ledger', workload: { operations: 10 } };
+  await expect(runFromLibrary(other, { sim: true, out })).resolves.toHaveProperty('verdict');
+  await expect(runFromLibrary(scenario, { out })).rejects.toThrow('cannot be masked');
 });
 
 test('a word that a fault declares is refused once the history has it', async () => {

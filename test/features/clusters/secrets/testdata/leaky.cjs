@@ -5,7 +5,7 @@ console.error(secrets.join('\n'));
 if (process.env.PORT) {
   require('node:http')
     .createServer((_request, response) => response.end(JSON.stringify({ secrets })))
-    .listen(process.env.PORT, process.env.HOST);
+    .listen(process.env.PORT, process.env.HOST, () => console.log('listening'));
 } else {
   require('node:readline')
     .createInterface({ input: process.stdin })
