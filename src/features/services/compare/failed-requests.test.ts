@@ -52,6 +52,24 @@ describe('in a serial run', () => {
     expect(compareFakeService(overdrawing, RACE).text).toMatch(/^fail: .* changed spent.* exactly as a success does/);
   });
 
+  test('a refusal may be counted like a success that has nothing to do', () => {
+    const counting: FakeService = {
+      *pay() {
+        yield* add('attempts', 1);
+        if ((yield* get('closed')) > 0) return 409;
+        yield* setIfAbsent('paid', 1);
+        return 200;
+      },
+      *cancel() {
+        yield* setIfAbsent('closed', 1);
+        return 200;
+      },
+    };
+    const raceWith = (rival: string) => ['pay', rival].map((name, i) => ({ client: `c${i + 1}`, at: 'n1', do: name }));
+    const scenario = createFakeScenario(['pay', 'pay'], { races: [raceWith('pay'), raceWith('cancel')] });
+    expect(compareFakeService(counting, scenario).text).toMatch(/^pass; .*a refused request changed/);
+  });
+
   test('a refusal may be counted, with a note', () => {
     const counting = failingSecond(409, () => add('attempts', 1));
     expect(compareFakeService(counting, RACE)).toMatchObject({

@@ -13,7 +13,8 @@ import { listChangedCells, listChangedPaths, listRowsOfState } from './state/sta
  * without that request.
  *
  * - After a server error, only residue may remain, as after a fault.
- * - A refusal may be recorded, as in a table of declined payments. But it must not make the very change that a success makes.
+ * - A refusal may be recorded, as in a table of declined payments. But it must not make the very change that a success makes. A
+ *   success that had nothing to do may be recorded in the same way, so one that changes only some of another's tables does not count.
  */
 
 export interface FailedRequest {
@@ -49,9 +50,12 @@ export function listFailedRequests(events: Iterable<TrialEvent>, serial: SerialR
     const successes = changes.filter(
       (one) => one.request.operation === request.operation && isAcknowledged(one.request),
     );
+    const tables = successes.map((one) => new Set(one.rows.map(({ table }) => table)));
+    const isPartial = (own: Set<string>) => tables.some((other) => other.size > own.size && own.isSubsetOf(other));
+    const complete = successes.filter((_, i) => !isPartial(tables[i]));
     const isHarmful =
       !isResidue(rows, serial.stateOf(run)) &&
-      successes.some((one) => request.outcome === 'error' || summarizeChange(one.rows) === summarizeChange(rows));
+      complete.some((one) => request.outcome === 'error' || summarizeChange(one.rows) === summarizeChange(rows));
     return { run, request, paths: listChangedPaths(rows).map(({ path }) => path), isHarmful };
   });
 }
