@@ -96,7 +96,7 @@ function isSameDecimal(a: Decimal, b: Decimal): boolean {
 }
 
 /** A double prints back every decimal of this many significant digits. */
-const DOUBLE_DIGITS = 15;
+export const DOUBLE_DIGITS = 15;
 
 function fromDecimal({ units, scale }: Decimal): ExactNumber {
   for (; scale > 0 && units % 10n === 0n; scale--) units /= 10n;

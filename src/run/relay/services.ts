@@ -1,6 +1,5 @@
 import { canonicalJson } from '../../history/json/exact-json.js';
-import type { Envelope } from '../../hosts/node-api/envelope.js';
-import { decodeMessage } from '../../hosts/node-api/envelope.js';
+import { decodeMessage, type Envelope } from '../../hosts/node-api/envelope.js';
 import { keyedRandom, randomSequence } from '../../hosts/node-api/random.js';
 
 /** The body of a request to a service, or of its reply. */

@@ -1,7 +1,7 @@
 /** The money of a ledger: which operation moves it, which one reads it, and what a few moves leave in the accounts. */
 
 import { meaningOf } from '../../history/meaning.js';
-import { findCommonUnit } from '../../support/exact-numbers.js';
+import { DOUBLE_DIGITS, findCommonUnit } from '../../support/exact-numbers.js';
 import { argumentSchemasOf, drawCall, type EdgeBasis, type EdgeCall, type Fields, routeCall } from './basis.js';
 
 /** An amount that goes from one account to another. For a deposit or a withdrawal, one of the two is undefined. */
@@ -47,8 +47,6 @@ function measureAmount({ amount, legs }: Fields): number {
   return Math.max(0, ...sizes.filter(Number.isFinite));
 }
 
-/** A double keeps this many significant digits of any decimal. */
-const DOUBLE_DIGITS = 15;
 /** A node's minor unit may be finer than any amount that the system file draws. */
 const MIN_DECIMAL_PLACES = 4;
 

@@ -1,6 +1,6 @@
 /** The script in which clients repeat their payments. The checks count all attempts with one `tx` as one payment. */
 
-import { meaningOf } from '../../history/meaning.js';
+import { isMoneyOperation, meaningOf } from '../../history/meaning.js';
 import { TX_ARGUMENT } from '../../run/clients/operation-builders.js';
 import { argumentSchemasOf, drawCall, type Edge, type EdgeBasis, type EdgeCall, findMarked } from './basis.js';
 import { findLedger } from './moves.js';
@@ -18,13 +18,11 @@ export function carriesTx(basis: EdgeBasis, operation: string): boolean {
   return listTxArguments(basis, operation).length > 0;
 }
 
-const PAYMENT_MEANINGS = ['transfer', 'post', 'deposit', 'withdraw'];
-
 /** Returns the payments that may be retried. If the specification fixes the results, only moves are, because the model knows no others. */
 function listRetriedPayments(basis: EdgeBasis): string[] {
   const { system, updates, isExact } = basis;
   const isPayment = (name: string) =>
-    PAYMENT_MEANINGS.includes(meaningOf(system.spec, name)) && system.operations[name].references === undefined;
+    isMoneyOperation(meaningOf(system.spec, name)) && system.operations[name].references === undefined;
   return isExact || system.spec.totals === undefined
     ? []
     : updates.filter((name) => isPayment(name) && carriesTx(basis, name));
