@@ -22,6 +22,7 @@ import { listPropertyObligations } from './properties.js';
 import { listRecoveryObligations } from './recovery.js';
 import { listReplyObligations, requireKnownResults, requireMatchingNames } from './replies.js';
 import type { RunFacts, ScenarioAuthor } from './run-facts.js';
+import { requireSingleResults } from './second-replies.js';
 import { listServingObligations } from './serving.js';
 import { listUntoleratedHarm } from './untolerated.js';
 
@@ -82,6 +83,7 @@ export function concludeRun(
         ...noteIdleTraffic(history),
         ...listErrorObligations(facts),
         ...listReplyObligations(facts),
+        ...requireSingleResults(facts),
         ...listPropertyObligations(facts),
         ...listCheckObligations(facts),
         ...listUntoleratedHarm(facts),

@@ -63,6 +63,21 @@ const CASES: Record<string, VerdictCase> = {
     project: withBug(IDS, 'reply-twice'),
     has: ['note', 'load', 'scenario.workload', 'after a timeout or another reply'],
   },
+  'a second reply with another result is open': {
+    project: withBug(IDS, 'two-results'),
+    has: ['open', 'check', 'scenario.workload', 'two different results'],
+  },
+  'so is a second reply with another value, if no write was in progress': {
+    project: withScenario(withBug(REGISTER, 'two-results'), { workload: { clients: 1, operations: 20 } }),
+    has: ['open', 'check', 'scenario.workload', 'two different results'],
+  },
+  'a second reply to a read of a set may be newer': {
+    project: withSteps(
+      withBug(SET, 'two-results'),
+      ...[{ add: { element: 1 } }, 'read'].map((one) => ({ client: 'c1', at: 'n1', do: one })),
+    ),
+    has: ['note', 'load', 'scenario.steps', 'after a timeout or another reply'],
+  },
   'an exit together with the last reply fails': {
     project: withBug(SET, 'exit-last'),
     has: ['violated', 'check', 'scenario.system', 'protocol/died'],

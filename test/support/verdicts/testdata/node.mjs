@@ -52,5 +52,7 @@ createInterface({ input: process.stdin }).on('line', (line) => {
   if (bug === 'long-ids') console.log(JSON.stringify(reply).replace(/"n1-\d+"/, 2n ** 60n + BigInt(count)));
   else if (bug !== 'ignore' || count % 3 !== 2) print(reply);
   if (bug === 'reply-twice' && count === 5) print(reply);
+  if (bug === 'two-results' && body.type !== 'init')
+    print({ ...reply, body: { ...reply.body, id: 'other', value: -1 } });
   if (bug === 'exit-last' && body.type === 'read') process.exit(1);
 });
