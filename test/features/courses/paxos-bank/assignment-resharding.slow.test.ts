@@ -109,6 +109,15 @@ describe('checking triplets', () => {
     expect(check(INPUT, RESULTS + print)).toMatchObject({ verdict: 'unknown', because: expect.stringContaining(why) });
   });
 
+  test.each([
+    ['(41, c1, c2)', 'pass'],
+    ['(3042, c2, c1)', 'pass'],
+    ['(11, c1, c2)', 'fail'],
+  ])('after another move was planned, executing %s is a %s', (move, verdict) => {
+    const output = RESULTS + lines('PrintReshard', '(41, c1, c2)', 'ExecuteReshard', move);
+    expect(check(INPUT + lines(',ExecuteReshard'), output).verdict).toBe(verdict);
+  });
+
   test('does not take a transfer after the print for a triplet', () => {
     const input = lines('1,"(41, 3042, 1)"', ',PrintReshard', ',"(4000, 1, 2)"', ',PrintBalance(1)');
     const output = lines('(41, 3042, 1)', 'PrintReshard', '(41, 1, 2)', '(4000, 1, 2)', 'n1 : 12, n2 : 12, n3 : 12');

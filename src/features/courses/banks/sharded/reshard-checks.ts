@@ -133,8 +133,8 @@ export function createReshardChecker(
   /** `mayHoldTwoLists`: the print may include that of a following ExecuteReshard. */
   function checkPrint(request: string, print: PrintedReshard, isExecuted: boolean, mayHoldTwoLists: boolean): void {
     const { moves, isFlawed } = selectValidMoves(print, mayHoldTwoLists);
-    // ExecuteReshard need not repeat a plan that has been printed.
-    const repeatsPlan = isExecuted && hasPlan;
+    // ExecuteReshard need not repeat a plan that has been printed. Any other move makes it a new plan.
+    const repeatsPlan = isExecuted && hasPlan && moves.every(({ account, to }) => printed.get(account) === to);
     const why = findReadProblem(print, isFlawed || repeatsPlan ? undefined : moves.length, isExecuted);
     if (why !== undefined) {
       reportUnreadable(`cannot read the output for ${request}: ${why}`);
