@@ -109,6 +109,15 @@ test.each<[string, string, Always]>([
   expect(checkAlways(rule)).toMatchObject({ verdict, ...(verdict === 'unknown' && { reason: 'vacuous' }) }),
 );
 
+test.each<[string, Always, string]>([
+  ['a misspelled field', ({ result }) => assert(result.left < 9 && !result.oversod), 'unknown'],
+  ['a field in another case', ({ result }) => assert(result.left < 9 && !result.over_sold), 'unknown'],
+  ['both of two similar fields', ({ result }) => assert(result.oversod ?? result.oversold), 'pass'],
+  ['an absent field with a related name', ({ result }) => assert(result.left < 9 && !result.oversoldAt), 'pass'],
+])('decides a rule that reads %s beside one that exists', (_, rule, verdict) => {
+  expect(checkAlways(rule, [{ type: 'buy', result: { left: 0, oversold: true } }]).verdict).toBe(verdict);
+});
+
 const isLarge = (id: number) => id > 9;
 const verify = (id: number) => assert(id > 0);
 test.each<[string, Always, boolean | undefined]>([

@@ -25,6 +25,7 @@ import { type Realm, type RecordedOperation, readRecordedOperations, toRuleOpera
 import { assertsOnRefusal } from './refusals.js';
 import type { RuleOperation } from './types.js';
 import {
+  type AbsentField,
   findAbsentFields,
   listUnusedExports,
   type RuleReplay,
@@ -104,9 +105,14 @@ function checkRules(history: History, rules: readonly UserRule[], exported: obje
     if (typeof result === 'string') {
       const { samples, holds } = prepareReplay(rule, run);
       const absent = findAbsentFields(rule, samples, run.operations);
-      for (const field of absent) findings.warn(`the rule "${rule.name}" reads ${field}, which was always absent`);
+      for (const field of absent) findings.warn(describeAbsentField(rule, field));
+      const misspelled = absent.find(({ intended }) => intended !== undefined);
       const strength = result === 'held' ? rateRule(rule, holds, samples, absent.length > 0) : result;
       if (strength === 'idle') idle.push(rule);
+      else if (misspelled && findGeneratingAuthor(history.header) === undefined)
+        findings.unjudged(rule.id, 'broken-checker', describeAbsentField(rule, misspelled));
+      // Another run of the search or the suite may show an optional field.
+      else if (misspelled && strength !== 'cannot-fail') held.set(rule, 'unreached');
       else if (strength !== 'cannot-fail') held.set(rule, strength);
       else findings.unjudged(rule.id, 'broken-checker', `the rule "${rule.name}" ${CANNOT_FAIL}`);
     } else if ('violation' in result) findings.violation(rule.id, ...result.violation);
@@ -135,6 +141,11 @@ function checkRules(history: History, rules: readonly UserRule[], exported: obje
   const testedRules = listTestedRules(findings, held);
   const found = findings.done({ operations: succeeded, rules: held.size });
   return { ...found, facts: { ...found.facts, testedRules } };
+}
+
+function describeAbsentField({ name }: UserRule, { field, intended }: AbsentField): string {
+  const hint = intended === undefined ? '' : `. If it means "${intended}", correct the name`;
+  return `the rule "${name}" reads ${field}, which was always absent${hint}`;
 }
 
 const CANNOT_FAIL =

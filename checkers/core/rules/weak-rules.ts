@@ -1,6 +1,7 @@
 /** Decides what it is worth that a rule held: a mistake in the rule may have kept it from failing. */
 
 import { groupByKey } from '../../../src/support/collections.js';
+import { didYouMean, editDistance } from '../../../src/support/did-you-mean.js';
 import { analyzeRule } from './assertions.js';
 import { callRule, inputAt, type RuleInput, type Timeline, type UserRule } from './call-rule.js';
 import { createView, failsOnWrongResponse, stopWatchedCall } from './idle.js';
@@ -67,12 +68,18 @@ export function sampleInputs(timeline: Timeline): RuleInput[] {
   return sampleByType(timeline.operations).map((one) => inputAt(timeline, timeline.operations.indexOf(one)));
 }
 
+export interface AbsentField {
+  field: string;
+  /** A field that the operations do have, that the rule does not name, and whose name differs by one character or in case. */
+  intended: string | undefined;
+}
+
 /** Returns the fields that a rule names and reads, such as `result.left`, but that no operation of the types in question has. */
 export function findAbsentFields(
   rule: UserRule,
   inputs: readonly RuleInput[],
   all: readonly RuleOperation[],
-): string[] {
+): AbsentField[] {
   // This leaves out computed keys, and the fields that assertion libraries look for.
   const { fields } = analyzeRule(rule.run);
   const reads: { key: string; part: string; type: string }[] = [];
@@ -95,10 +102,20 @@ export function findAbsentFields(
   return [...groupByKey(reads, ({ part, key }) => (part ? `${part}.${key}` : key))].flatMap(([field, list]) => {
     const [{ key, part }] = list;
     const types = new Set(list.map(({ type }) => type));
-    return all.some((one) => types.has(one.type) && (part ? hasKey(Reflect.get(one, part), key) : key in one))
-      ? []
-      : field;
+    const examined = all.filter(({ type }) => types.has(type));
+    if (examined.some((one) => (part ? hasKey(Reflect.get(one, part), key) : key in one))) return [];
+    const names = new Set(examined.flatMap((one) => (part ? listKeys(Reflect.get(one, part)) : [])));
+    // More distant names are often related fields, such as `locked` and `unlocked`.
+    const near = [...names].filter(
+      (name) => !fields.has(name) && editDistance(key.toLowerCase(), name.toLowerCase()) <= 1,
+    );
+    return { field, intended: didYouMean(key, near) };
   });
+}
+
+function listKeys(value: unknown): string[] {
+  if (typeof value !== 'object' || value === null) return [];
+  return [...Object.keys(value), ...Object.values(value).flatMap(listKeys)];
 }
 
 function hasKey(value: unknown, key: string): boolean {

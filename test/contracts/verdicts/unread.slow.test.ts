@@ -181,3 +181,12 @@ test.each([
     expect(check(path).verdict).toBe(verdict);
   }),
 );
+
+test('a generated run leaves a misspelled field to the other runs of its search', async () => {
+  const shop = createShop('assert(result.sold); assert(!(result.lefr < 0))');
+  const { code, obligations } = await runProject(withScenario(shop, { generated: true }));
+  expect(code).toBe(0);
+  expect(obligations).toContainEqual(
+    expect.objectContaining({ state: 'open', what: 'sales/each-sale-is-valid reaches an assertion' }),
+  );
+});
