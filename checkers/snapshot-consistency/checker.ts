@@ -19,7 +19,7 @@ import {
 } from './analysis.js';
 import { areReadsSnapshots, checkBankReads } from './bank-reads.js';
 import { checkCollected, checkSnapshotTotal, readCollected } from './collected.js';
-import { checkSnapshotCompletes } from './completion.js';
+import { checkSnapshotCompletes, isOvertaken } from './completion.js';
 import { checkMemberSnapshots, setAsideUncertainProblems } from './members.js';
 import { checkNodeSnapshots } from './nodes.js';
 import { readSnapshots } from './read-snapshots.js';
@@ -129,7 +129,8 @@ function checkSnapshot(analysis: SnapshotAnalysis, snapshot: ObservedSnapshot, f
   const { counts, history } = analysis;
   const context = createSnapshotContext(analysis, snapshot, findings);
   const { members, channelStates, isComplete, problems, unclear } = context;
-  if (!isComplete && mayBeInterrupted(history, Math.max(snapshot.first, snapshot.last))) return;
+  const last = Math.max(snapshot.first, snapshot.last);
+  if (!isComplete && mayBeInterrupted(history, last, isOvertaken(analysis, snapshot))) return;
   for (const part of snapshot.parts) if (part.record !== undefined) checkRecordTiming(context, part);
   checkChannelStates(context);
   checkRecordedStates(context);

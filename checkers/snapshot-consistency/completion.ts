@@ -3,9 +3,14 @@ import { runMilestonesOf } from '../analysis/incarnations.js';
 import { hasOutlastedSettleLimit, warnStillActive } from '../analysis/member-order.js';
 import { nameCause, step } from '../core/findings.js';
 import { NOT_SETTLED } from '../core/preconditions.js';
-import type { ObservedSnapshot, SnapshotContext } from './analysis.js';
+import type { ObservedSnapshot, SnapshotAnalysis, SnapshotContext } from './analysis.js';
 
 const isFullyRecorded = ({ parts }: ObservedSnapshot) => parts.every(({ completedAt }) => completedAt >= 0);
+
+/** Whether another snapshot has begun and completed since the last event of this one. */
+export function isOvertaken({ snapshots }: SnapshotAnalysis, { last }: ObservedSnapshot): boolean {
+  return snapshots.some((other) => other.first > last && isFullyRecorded(other));
+}
 
 /** Describes an incomplete snapshot whose last event is `row`, if the run has waited for it as long as it may. */
 export function describeOverdueSnapshot(history: History, title: string, row: number): string | undefined {
@@ -36,8 +41,7 @@ export function checkSnapshotCompletes({
   if (warning !== undefined) {
     const overdue = describeOverdueSnapshot(analysis.history, `snapshot ${name}`, Math.max(first, snapshot.last));
     if (overdue !== undefined) return findings.unjudged('complete', 'incomplete-history', overdue, 'unfinished');
-    const isOvertaken = analysis.snapshots.some((other) => other.first > snapshot.last && isFullyRecorded(other));
-    return isOvertaken
+    return isOvertaken(analysis, snapshot)
       ? findings.unjudged('complete', 'incomplete-history', warning, 'unfinished')
       : findings.qualify(warning);
   }

@@ -148,7 +148,13 @@ const CASES: MemberCase[] = [
     BY_TOTALS,
     SELF_STARTED,
   ],
-  ['but not of an old one', [...states(0, [10, 7], 'a'), END], /^fail total/, SELF_STARTED],
+  [
+    'but not of one that a later one has overtaken',
+    [...states(59_500, [10, 7], 'a'), ...states(59_700, [10, 10], 'b'), END],
+    /^fail total/,
+    SELF_STARTED,
+  ],
+  ['nor of an old one', [...states(0, [10, 7], 'a'), END], /^fail total/, SELF_STARTED],
   [
     'not even after a send without a reported receipt',
     [[0, 'n1', 'send', { to: 'n2', type: 'hello' }], ...states(1, [10, 7], 'a'), END],

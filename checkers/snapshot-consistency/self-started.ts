@@ -21,10 +21,12 @@ const cutOffTimeOf = oncePerHistory((history): number => {
 
 /**
  * Nodes that begin snapshots by themselves never stop, so the end of a run may interrupt some. Returns whether it may have
- * interrupted an incomplete snapshot whose last event is `row`.
+ * interrupted an incomplete snapshot whose last event is `row`. `isOvertaken` tells whether another one has begun and completed
+ * since then. The nodes have then had their time, and only a message in flight can still hold the first one up.
  */
-export function mayBeInterrupted(history: History, row: number): boolean {
-  return (
-    history.header.spec.snapshots!.begin === undefined && cutOffTimeOf(history) - history.time[row] < HANDLING_TIME
-  );
+export function mayBeInterrupted(history: History, row: number, isOvertaken: boolean): boolean {
+  if (history.header.spec.snapshots!.begin !== undefined) return false;
+  const cutOff = cutOffTimeOf(history);
+  if (isOvertaken && cutOff === history.time[history.length - 1]) return false;
+  return cutOff - history.time[row] < HANDLING_TIME;
 }

@@ -28,6 +28,8 @@ import { formatSnapshot, type ShownPart, type ShownSnapshot } from './shown-snap
 const totalOf = (parts: readonly ShownPart[]) => sumExact(parts.map(({ amount }) => amount));
 const rowsOf = (parts: readonly ShownPart[]) => parts.map(({ row }) => row);
 const countChannels = ({ channels }: ShownSnapshot) => new Set(channels.map(({ place }) => place)).size;
+const latestBeginningOf = (snapshots: readonly ShownSnapshot[]) =>
+  snapshots.reduce((latest, one) => Math.max(latest, spanOf(one).first), -1);
 
 /** A line may show one message of a channel, or all of them so far. */
 const CHANNEL_STYLES: ((channels: readonly ShownPart[]) => ExactNumber)[] = [
@@ -49,7 +51,10 @@ export function checkShownTotals(history: History, snapshots: readonly ShownSnap
     inFlight,
     wrong: whole.filter(({ states, channels }) => addExact(totalOf(states), inFlight(channels)) !== initial),
   })).sort((a, b) => a.wrong.length - b.wrong.length);
-  let checked = whole.length - wrong.length;
+  const right = [...new Set(whole).difference(new Set(wrong))];
+  const latestWhole = latestBeginningOf(whole);
+  const latestRight = latestBeginningOf(right);
+  let checked = right.length;
 
   for (const snapshot of [...wrong, ...snapshots.filter(({ states }) => states.length !== nodes.length)]) {
     const { states, channels, isReturned } = snapshot;
@@ -58,19 +63,14 @@ export function checkShownTotals(history: History, snapshots: readonly ShownSnap
     const total = addExact(totalOf(states), inFlight(channels));
     const isWhole = states.length === nodes.length;
     const lacksParts = isWhole ? isBelow(total, initial) : states.length < nodes.length;
-    if (lacksParts && mayBeInterrupted(history, last)) continue;
+    if (lacksParts && mayBeInterrupted(history, last, latestRight > last)) continue;
     const mayGrow = !isReturned && lacksParts && (!isWhole || mayStillRecord(history, snapshot));
     const unfinished = mayGrow ? whyMayBeUnfinished(history) : undefined;
     const overdue = unfinished && describeOverdueSnapshot(history, title, last);
     const doubt = findDoubt(history, snapshot, snapshots, subtractExact(total, initial));
     if (untolerated !== undefined && (untolerated.row < last || isBelow(total, initial)))
       findings.unjudged('total', 'precondition', untolerated.why);
-    else if (
-      unfinished !== undefined &&
-      overdue === undefined &&
-      !isWhole &&
-      !snapshots.some((other) => whole.includes(other) && spanOf(other).first > last)
-    )
+    else if (unfinished !== undefined && overdue === undefined && !isWhole && latestWhole <= last)
       findings.qualify(unfinished);
     else if (overdue !== undefined) findings.unjudged('total', 'incomplete-history', overdue, 'unfinished');
     else if (doubt !== undefined) findings.unjudged('total', 'ambiguous', `${title} ${doubt}`);
@@ -97,7 +97,7 @@ export function checkShownTotals(history: History, snapshots: readonly ShownSnap
     );
   const crossed = whole.flatMap(({ channels }) => channels).filter(({ amount }) => isPositive(amount)).length;
   if (checked > 0 && crossed === 0) noteEmptyChannels(findings);
-  for (const snapshot of new Set(whole).difference(new Set(wrong)))
+  for (const snapshot of right)
     if (!checkShownCut(findings, snapshot))
       findings.qualify(
         'the snapshots were checked by their totals, so a wrong cut with the right total goes unnoticed',
