@@ -8,11 +8,10 @@ import type { SystemFileSource } from './source.js';
 
 type Fields = Record<string, unknown>;
 
-/** Only the checks of a ledger add decimals exactly. */
-const balancesSchema = (isLedger: boolean) => ({
+const balancesSchema = (allowsDecimals: boolean) => ({
   description: 'The initial balance of each account.',
   type: 'object',
-  additionalProperties: { type: isLedger ? 'number' : 'integer', minimum: 0 },
+  additionalProperties: { type: allowsDecimals ? 'number' : 'integer', minimum: 0 },
 });
 
 /** The settings that the checks of a ledger read. Unlike `bank`, a ledger has no default level. */
@@ -32,6 +31,8 @@ export function compileConfiguration(
 ): Pick<System, 'configSchema' | 'configure' | 'accounts' | 'isDefaultCheck'> {
   const { config: defaults = {}, accounts } = document;
   const isLedger = describesLedger(document);
+  // The protocols with money in transit have integers in their schemas.
+  const allowsDecimals = isLedger && document.transit === undefined;
   const { properties: inherited = {} } = (base?.configSchema ?? {}) as { properties?: Record<string, GrammarSchema> };
   const isInherited = (key: string) => Object.hasOwn(inherited, key);
   const pick = (config: Fields, inheritedKeys: boolean) =>
@@ -47,11 +48,11 @@ export function compileConfiguration(
       key: true,
       message: '"perNode" cannot be combined with named accounts',
     });
-  for (const [account, balance] of Object.entries(isLedger ? {} : (accounts ?? {})))
+  for (const [account, balance] of Object.entries(allowsDecimals ? {} : (accounts ?? {})))
     if (!Number.isInteger(balance))
       source.report({
         path: ['accounts', account],
-        message: 'only a ledger with a read of balances may have decimal balances',
+        message: 'only a ledger with a read of balances and without "transit" may have decimal balances',
         expected: 'an integer, such as an amount in cents',
       });
 
@@ -61,7 +62,7 @@ export function compileConfiguration(
   return {
     ...(isLedger && { isDefaultCheck: selectChecksByLevel(document) }),
     configSchema: recordSchema(
-      { ...(accounts && { balances: balancesSchema(isLedger) }), ...Object.fromEntries(own), ...known },
+      { ...(accounts && { balances: balancesSchema(allowsDecimals) }), ...Object.fromEntries(own), ...known },
       [],
     ),
     configure(given, nodes) {
