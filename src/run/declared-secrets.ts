@@ -12,7 +12,7 @@ import { listInheritedNames } from '../scenario/overrides.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { pickVariables, readCallerVariables } from '../support/inherited-variables.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
-import { addSecrets, addSecretVariables, listSecrets, type Secret } from '../support/redact.js';
+import { addCommandSecrets, addSecrets, addSecretVariables, listSecrets, type Secret } from '../support/redact.js';
 import { listImportedModules } from '../support/typescript/user-modules.js';
 import { UserError } from '../support/user-error.js';
 
@@ -20,30 +20,29 @@ import { UserError } from '../support/user-error.js';
 const SWITCH = /^(?:[01]|true|false|yes|no|on|off|none|null)$/i;
 /** Any other value is masked everywhere anyway. */
 const LOOKS_ORDINARY = /^(?:.{0,5}|[a-z _-]+|\d{1,10})$/is;
+const LONG_NUMBER = /^\d{11,}$/;
 const MIN_LENGTH = 4;
 /** The words of replies and reports that neither the header nor the schema of histories has. */
 const OTHER_WORDS =
   'applied refused result timeout balances in_reply_to msg_id pass fail unknown broken <masked password secret token';
 
+function listDeclaredSecrets(): Secret[] {
+  return listSecrets().filter(({ name, isWithheld, isCommon }) => name !== undefined && !isWithheld && !isCommon);
+}
+
 /** Returns the declared secrets that look like ordinary data, and so are not masked everywhere yet. */
 function listAmbiguousSecrets(): Secret[] {
-  return listSecrets().filter(
-    ({ name, value, isWithheld, isCommon, isUnambiguous }) =>
-      name !== undefined &&
-      !isWithheld &&
-      !isCommon &&
-      !isUnambiguous &&
-      LOOKS_ORDINARY.test(value) &&
-      !SWITCH.test(value),
+  return listDeclaredSecrets().filter(
+    ({ value, isUnambiguous }) => !isUnambiguous && LOOKS_ORDINARY.test(value) && !SWITCH.test(value),
   );
 }
 
 /** The files that the run has written by then may have the secret. */
 export class UnmaskableSecretError extends UserError {}
 
-function refuseSecret({ name }: Secret, why: string): never {
+function refuseSecret({ name, file = name }: Secret, why: string): never {
   throw new UnmaskableSecretError(
-    `the secret in ${name} cannot be masked in histories and reports, because ${why}. Give it a longer value with letters and digits, or keep it from the programs under test.`,
+    `the secret in ${file} cannot be masked in histories and reports, because ${why}. Give it a longer value with letters and digits, or keep it from the programs under test.`,
   );
 }
 
@@ -51,6 +50,7 @@ function refuseSecret({ name }: Secret, why: string): never {
 export function protectDeclaredSecrets(scenario: Scenario, header: Header): void {
   const inherited = [...listInheritedNames(scenario), ...(scenario.client?.inheritEnv ?? [])];
   addSecretVariables(pickVariables(readCallerVariables(), inherited));
+  for (const { run } of scenario.nodes) if ('command' in run) addCommandSecrets(run.command);
   const ruleFiles = [...(scenario.definition.checkerFiles ?? []), ...listImportedModules()];
   for (const secret of listAmbiguousSecrets()) {
     const why = whyUnmaskable(secret.value, header, ruleFiles);
@@ -59,11 +59,17 @@ export function protectDeclaredSecrets(scenario: Scenario, header: Header): void
   }
 }
 
-/** A secret may also be declared during a run, such as by an outside fault. Throws UnmaskableSecretError if the history has it. */
-export function refuseLateSecrets(historyPath: string): void {
+/**
+ * Throws UnmaskableSecretError if a history has a secret. One may be declared only during a run, such as by an outside fault. And a
+ * long one of digits is masked in strings, but not where a program has made a number of it.
+ */
+export function refuseRecordedSecrets(historyPath: string): void {
   const late = listAmbiguousSecrets().filter(({ mayBeSetting }) => !mayBeSetting);
-  if (late.length === 0) return;
+  const numbers = listDeclaredSecrets().filter(({ value, mayBeSetting }) => !mayBeSetting && LONG_NUMBER.test(value));
+  if (late.length + numbers.length === 0) return;
   const history = readFileSync(historyPath);
+  const number = numbers.find(({ value }) => history.includes(value));
+  if (number !== undefined) refuseSecret(number, 'a program has reported it as a number');
   const recorded = late.find(({ value }) => history.includes(JSON.stringify(value).slice(1, -1)));
   if (recorded !== undefined) refuseSecret(recorded, 'it looks like ordinary data, and was set only during the run');
 }

@@ -14,7 +14,7 @@ import { maskSecrets } from '../support/redact.js';
 import { replaceFile } from '../support/replace-file.js';
 import { slugify } from '../support/slug.js';
 import { checkRun } from './check-run.js';
-import { refuseLateSecrets, UnmaskableSecretError } from './declared-secrets.js';
+import { refuseRecordedSecrets, UnmaskableSecretError } from './declared-secrets.js';
 import { createScenarioDriver } from './drivers/scenario-driver.js';
 import { RunNotStartedError } from './not-started-error.js';
 import { sinkRecorderFactory } from './recording.js';
@@ -63,7 +63,7 @@ export async function runScenario(
     const outcome =
       recorded?.outcome ??
       (await RUN_ON_HOST[options.host.kind](scenario, { ...options, ...evidence.options }, control, place));
-    if (recorded === undefined) refuseLateSecrets(path);
+    if (recorded === undefined) refuseRecordedSecrets(path);
     writeNodeOutput(folder, outcome.output, testbed);
     const checked = recorded?.checked;
     if (checked !== undefined) return { ...base, history: path, ...outcome, ...checked };

@@ -78,6 +78,8 @@ export interface Secret {
   value: string;
   /** The variable that holds it. Absent for a password that expires with the run. */
   name?: string | undefined;
+  /** The file that holds it, if the user has named one instead of a variable. */
+  file?: string | undefined;
   /** Whether the run itself hands it to a program, as it does a broker's login. */
   isIssued?: boolean | undefined;
   /** Whether no program gets it: it is only in the caller's environment, or belongs to an earlier call of the library. */
@@ -152,6 +154,12 @@ export function addSecretVariables(variables: Readonly<Record<string, string | u
       const mayBeSetting = value === text.trim() && DOUBTFUL_VARIABLE.test(name);
       addSecrets([{ value, name, isIssued, isCommon: isCommon || undefined, mayBeSetting }]);
     }
+}
+
+/** A flag such as `--token` may also be a setting. A value in braces is a placeholder. */
+export function addCommandSecrets(command: string | readonly string[]): void {
+  const passwords = findPasswords([command].flat().join(' ')).filter((value) => !value.includes('{'));
+  addSecrets(passwords.map((value) => ({ value, name: 'a command', mayBeSetting: true })));
 }
 
 /** Adds the secrets in the caller's environment. */

@@ -51,3 +51,17 @@ test('a password that a file of --checker mentions is refused', async () => {
   const rules = { ...project.rules, 'roles.mjs': rule };
   await expect(runProject({ ...project, rules, checkers: ['roles.mjs'] })).rejects.toThrow('also occurs in roles.mjs');
 });
+
+test('a password in the command of a node is masked', () => {
+  const project = withPassword('');
+  const node = { command: ['node', NODE, '--password', 'marmalade'], transport: 'stdio' };
+  return inProject({ ...project, system: { ...project.system, node } }, async ({ run }) => {
+    const history = readFileSync((await run()).history, 'utf8');
+    expect(history).toContain('app/<masked a command>');
+    expect(history).not.toContain('marmalade');
+  });
+});
+
+test('a long password of digits is refused once a node has made a number of it', async () => {
+  await expect(runProject(withPassword('481516234299'))).rejects.toThrow('a program has reported it as a number');
+});

@@ -5,7 +5,7 @@ import { readSourceFile } from '../../../scenario/source-file.js';
 import { isPlainMap, type SystemFileSource } from '../../../scenario/system-file/source.js';
 import type { FieldPath } from '../../../scenario/validate/field-error.js';
 import { quoteForSh, spliceShWord } from '../../../support/quote-for-sh.js';
-import { addSecretVariables } from '../../../support/redact.js';
+import { addSecrets, addSecretVariables } from '../../../support/redact.js';
 import { escapeMemberTemplate } from '../adapter/api/member-template.js';
 import {
   isSettableVariable,
@@ -54,6 +54,8 @@ function readSecretFile(source: SystemFileSource, file: string, path: FieldPath)
   const text = readNamedFile(source, file)?.trimEnd();
   if (text === undefined)
     source.report({ path, message: `there is no file ${file}`, expected: 'a path relative to the system file' });
+  addSecrets([{ value: text?.trim() ?? '', name: 'FILE_SECRET', file }]);
+  // The text may be a URL, with a password of its own.
   addSecretVariables({ FILE_SECRET: text });
   return text ?? '';
 }

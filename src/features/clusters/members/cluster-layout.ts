@@ -1,7 +1,13 @@
 import { posix } from 'node:path';
 import { isSecretField } from '../../../history/secret-fields.js';
 import { quoteForSh } from '../../../support/quote-for-sh.js';
-import { addSecrets, addSecretVariables, findVariableSecrets, listSecrets } from '../../../support/redact.js';
+import {
+  addCommandSecrets,
+  addSecrets,
+  addSecretVariables,
+  findVariableSecrets,
+  listSecrets,
+} from '../../../support/redact.js';
 import { listFixedPorts, requestLoopbackPorts } from '../adapter/api/member-ports.js';
 import { expandMemberTemplate, type TemplateScope } from '../adapter/api/member-template.js';
 import {
@@ -58,6 +64,7 @@ export function addMemberSecrets(section: MembersPlan['members'] | undefined): v
     const variables = Object.entries(group?.env ?? {}).map(([name, value]) => [name, `${value}`]);
     const literal = variables.filter(([name, text]) => !findVariableSecrets(name, text).join().includes('{'));
     addSecretVariables(Object.fromEntries(literal));
+    addCommandSecrets(group?.command ?? []);
   }
   // Compose has files for the names of users and databases too, and `{file:PATH}` takes each for a secret.
   const names = Object.values(section?.groups ?? {}).flatMap(({ user, database }) => [user, database]);
