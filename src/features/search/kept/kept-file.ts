@@ -12,6 +12,7 @@ import type { PlannedNode, Scenario } from '../../../scenario/scenario.js';
 import { ScenarioError } from '../../../scenario/scenario-error.js';
 import { isDrivenBySection } from '../../../scenario/section.js';
 import { formatScenarioYaml, type ScenarioFields } from '../../../scenario/yaml/writer.js';
+import { addCommandSecrets } from '../../../support/redact.js';
 import { listVisiblePaths } from '../../../support/visible-files.js';
 import { writeNewFile } from '../../../support/write-new-file.js';
 import { nodesToDocument } from '../shrink/candidate.js';
@@ -41,6 +42,8 @@ export function writeKeptFailure(failing: Scenario, kept: KeptPlan, summary: str
 
 /** Returns the kept failures in `folder` that have the system and the programs of `searched`, and why any other does not count. */
 export function openKeptFailures(searched: Scenario, folder: string): (Scenario | { file: string; problem: string })[] {
+  // A kept command has a placeholder for its password.
+  for (const { run } of searched.nodes) if ('command' in run) addCommandSecrets(run.command);
   const programsOf = (scenario: Scenario) =>
     new Set(
       scenario.nodes.map(({ run }) =>
