@@ -21,6 +21,11 @@ const channel = (ms: number, member: string, from: unknown, amount: unknown, sna
   { snapshot, from, amount },
   0,
 ];
+const completed = (ms: number, balances: number[], snapshot: string): MemberReport[] => [
+  ...states(ms, balances, snapshot),
+  channel(ms + 2, 'n1', 2, 0, snapshot),
+  channel(ms + 2, 'n2', 1, 0, snapshot),
+];
 const call = (ms: number, args: object, result: object = {}, ending = 'ok'): MemberReport[] => [
   [ms, 'n1', 'invoke', args],
   [ms, 'n1', ending, result],
@@ -149,8 +154,14 @@ const CASES: MemberCase[] = [
     SELF_STARTED,
   ],
   [
+    'also if a later one has the right total before its channels are closed',
+    [...states(59_500, [10, 7], 'a'), ...states(59_700, [13, 7], 'b'), END],
+    /^pass/,
+    SELF_STARTED,
+  ],
+  [
     'but not of one that a later one has overtaken',
-    [...states(59_500, [10, 7], 'a'), ...states(59_700, [10, 10], 'b'), END],
+    [...completed(59_500, [10, 7], 'a'), ...completed(59_700, [10, 10], 'b'), END],
     /^fail total/,
     SELF_STARTED,
   ],

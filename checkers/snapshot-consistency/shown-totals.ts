@@ -53,7 +53,11 @@ export function checkShownTotals(history: History, snapshots: readonly ShownSnap
   })).sort((a, b) => a.wrong.length - b.wrong.length);
   const right = [...new Set(whole).difference(new Set(wrong))];
   const latestWhole = latestBeginningOf(whole);
-  const latestRight = latestBeginningOf(right);
+  // The messages of members may be in flight unseen, so only a line for every channel shows that their snapshot has completed.
+  const { recordsPeerMessages } = traitsOf(history.header.spec);
+  const latestComplete = latestBeginningOf(
+    right.filter((one) => recordsPeerMessages || countChannels(one) === nodes.length * (nodes.length - 1)),
+  );
   let checked = right.length;
 
   for (const snapshot of [...wrong, ...snapshots.filter(({ states }) => states.length !== nodes.length)]) {
@@ -63,7 +67,7 @@ export function checkShownTotals(history: History, snapshots: readonly ShownSnap
     const total = addExact(totalOf(states), inFlight(channels));
     const isWhole = states.length === nodes.length;
     const lacksParts = isWhole ? isBelow(total, initial) : states.length < nodes.length;
-    if (lacksParts && mayBeInterrupted(history, last, latestRight > last)) continue;
+    if (lacksParts && mayBeInterrupted(history, last, latestComplete > last)) continue;
     const mayGrow = !isReturned && lacksParts && (!isWhole || mayStillRecord(history, snapshot));
     const unfinished = mayGrow ? whyMayBeUnfinished(history) : undefined;
     const overdue = unfinished && describeOverdueSnapshot(history, title, last);
