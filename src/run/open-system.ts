@@ -10,7 +10,7 @@ import type { Scenario } from '../scenario/scenario.js';
 import { listPlannedRows } from '../scenario/section.js';
 import { isSystemPath, loadSystemFile } from '../scenario/system-file/load.js';
 import { SYSTEM_SECTIONS } from '../scenario/system-file/section.js';
-import { addSecrets, recordSecrets, type Secret } from '../support/redact.js';
+import { addCommandSecrets, addSecrets, recordSecrets, type Secret } from '../support/redact.js';
 
 /** Each loaded system, with the secrets that loading it has found, such as those of an `envFile`. */
 const systemsByPath = new Map<string, { result: System; added: Secret[] }>();
@@ -25,6 +25,8 @@ export function openSystemFile(path: string): System {
     systemsByPath.get(file) ?? recordSecrets(() => ({ ...loadSystemFile(file, { checkers: CHECKERS }), file }));
   const system = loaded.result;
   addSecrets(loaded.added);
+  // A saved scenario or a history may need the password before any run has begun.
+  addCommandSecrets(system.node?.command ?? []);
   ownCheckersOf(system);
   for (const section of listPlannedRows(system, SYSTEM_SECTIONS)) section.open?.(system);
   systemsByPath.set(file, loaded);

@@ -1,4 +1,13 @@
-import { addSecrets, addSecretVariables, createMasker, maskSecrets, redactUrls } from './redact.js';
+import {
+  addCommandSecrets,
+  addSecrets,
+  addSecretVariables,
+  createMasker,
+  listSecrets,
+  maskSecrets,
+  redactUrls,
+  resetSecrets,
+} from './redact.js';
 import { createStreamRedactor } from './redact-bytes.js';
 
 test('masks the login of a URL, whatever characters it has', () => {
@@ -39,4 +48,17 @@ test('finds secrets by the names of variables, and within their values', () => {
 test('masks a very long secret', () => {
   const value = Array.from({ length: 25_000 }, (_, i) => i).join('');
   expect(createMasker([{ value }]).mask(`a ${value} b`)).toMatch(/^a \*+ b$/);
+});
+
+test.each([
+  [['node', '--password', 'blue whale&co'], ['blue whale&co']],
+  [['sh', '-c', "node --password 'blue whale'"], ['blue whale']],
+  [['node', '--token', '--verbose'], []],
+  ['node --token --verbose', []],
+  [['node', '--token', 'holder'], []],
+  [['node', '--token', 'holder42'], ['holder42']],
+])('the command %j has the passwords %j', (command, expected) => {
+  resetSecrets();
+  addCommandSecrets(command);
+  expect(listSecrets().flatMap(({ name, value }) => (name === 'a command' ? value : []))).toEqual(expected);
 });

@@ -76,7 +76,7 @@ export function maskPasswords(text: string): string {
 
 export interface Secret {
   value: string;
-  /** The variable that holds it. Absent for a password that expires with the run. */
+  /** The variable that holds it, or another source. Absent for a password that expires with the run. */
   name?: string | undefined;
   /** The file that holds it, if the user has named one instead of a variable. */
   file?: string | undefined;
@@ -156,9 +156,16 @@ export function addSecretVariables(variables: Readonly<Record<string, string | u
     }
 }
 
-/** A flag such as `--token` may also be a setting. A value in braces is a placeholder. */
+/** As in `--token holder` for a token ring. Masking it would keep a saved scenario with that command from running. */
+const TOKEN_SETTING = /--token[ =]"?[a-z]{1,10}"?(?!\S)/g;
+
+/** A flag may also be a switch that another flag follows. A value in braces is a placeholder. */
 export function addCommandSecrets(command: string | readonly string[]): void {
-  const passwords = findPasswords([command].flat().join(' ')).filter((value) => !value.includes('{'));
+  const words = [command].flat();
+  // Without quotes, a password would end at a space or `&`.
+  const quoted = words.map((word, i) => (/^--(?:password|token)$/.test(words[i - 1] ?? '') ? `"${word}"` : word));
+  const text = quoted.join(' ').replace(TOKEN_SETTING, '');
+  const passwords = findPasswords(text).filter((value) => !/^--[a-z]|\{/.test(value));
   addSecrets(passwords.map((value) => ({ value, name: 'a command', mayBeSetting: true })));
 }
 

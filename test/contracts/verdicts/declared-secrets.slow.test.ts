@@ -4,6 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { resetSecrets } from '../../../src/support/redact.js';
+import { runCli } from '../../support/cli/run-cli.js';
 import { inProject, type Project, runProject } from '../../support/verdicts/project.js';
 
 afterEach(resetSecrets);
@@ -59,6 +60,19 @@ test('a password in the command of a node is masked', () => {
     const history = readFileSync((await run()).history, 'utf8');
     expect(history).toContain('app/<masked a command>');
     expect(history).not.toContain('marmalade');
+  });
+});
+
+test('replay gets a password of the scenario back from the command in the system file', () => {
+  const project = withPassword('');
+  const node = { command: ['node', NODE, '--password', 'marmalade'], transport: 'stdio' };
+  const system = { ...project.system, node, operations: { greet: { args: { login: { const: 'nobody' } } } } };
+  const scenario = { steps: [{ client: 'c1', at: 'n1', do: { greet: { login: 'marmalade' } } }] };
+  return inProject({ ...project, system, scenario }, async ({ run, paths }) => {
+    const { history } = await run();
+    resetSecrets();
+    const { out, err } = await runCli(['replay', history, '--system', paths.system, '--out', paths.out]);
+    expect(out + err).toContain('The violation is reproduced');
   });
 });
 
