@@ -3,9 +3,14 @@
  * `npm run campaign -- saboteurs --only generated` tries any number.
  */
 
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { openScenario } from '../../src/run/open-scenario.js';
+import { runInSimulation } from '../../src/run/simulate-in-memory.js';
 import { chooseBlueprint } from '../support/saboteurs/systems/choose-blueprint.js';
 import { sabotageBlueprint } from '../support/saboteurs/systems/sabotages.js';
-import { summarizeBlueprint, trySystem } from '../support/saboteurs/systems/try-system.js';
+import { summarizeBlueprint, trySystem, writeSystem } from '../support/saboteurs/systems/try-system.js';
 
 /** A map, a lease with late grants, a counter whose followers refuse reads, and a register with `cas` and a slow start. */
 const CORRECT_SEEDS = [3, 14, 69, 85];
@@ -33,4 +38,17 @@ test.each([
   const system = { ...chooseBlueprint(seed), host: 'inside' as const, sabotage };
   const { wrongVerdict } = await trySystem(system, [`reference-edge-${scenario}`]);
   expect(wrongVerdict).toBeUndefined();
+});
+
+test('the final reads wait for a replica that warms up after its restart', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'touchstone-system-'));
+  try {
+    const system = writeSystem({ ...chooseBlueprint(4020), host: 'inside' }, folder);
+    const workload = { clients: 3, duration: '2s', think: '50ms', awaitService: true };
+    const scenario = { system, workload, faults: [{ at: '1s', for: '10ms', crash: 'n2' }] };
+    writeFileSync(join(folder, 'scenario.yaml'), JSON.stringify(scenario));
+    expect(runInSimulation(openScenario(join(folder, 'scenario.yaml'))).verdict).toMatchObject({ verdict: 'pass' });
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
 });

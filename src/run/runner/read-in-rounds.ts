@@ -1,3 +1,5 @@
+import { ERROR_CODES } from '../../history/error-codes.js';
+import type { SystemSpec } from '../../history/header.js';
 import { isLimitSet } from '../../scenario/overrides.js';
 import type { OperationCompletion } from '../clients/session.js';
 import { patienceOf } from '../patience.js';
@@ -40,6 +42,11 @@ const ATTEMPTS_PER_NODE = 12;
  */
 const STANDSTILL_WITH_TIMERS = 10;
 
+function promisesAgreement({ promises = [], optionalChecks = [] }: SystemSpec): boolean {
+  const isPromised = promises.some(({ rules }) => rules.includes('replica-agreement/final-reads'));
+  return isPromised && !optionalChecks.includes('replica-agreement');
+}
+
 /** Performs the reader's rounds, one request at a time, and then calls `onEnd`. */
 export function readInRounds(
   run: RunContext,
@@ -69,6 +76,18 @@ export function readInRounds(
     });
   }
 
+  /** A replica that has restarted may refuse requests until it has warmed up. Without its answer, its agreement cannot be checked. */
+  function readWhenServing(request: RoundRequest, done: (completion?: OperationCompletion) => void): void {
+    read(request, (completion) => {
+      const waited = clock() - start;
+      const isUnavailable = completion?.errorCode === ERROR_CODES.temporarilyUnavailable.code;
+      if (!isUnavailable || !promisesAgreement(run.system.spec) || !mayTimersAct(waited)) return done(completion);
+      run.scheduleTimeout(run.host.now() + Math.max(run.scenario.limits.quiet, Math.floor(waited / 2)), () => {
+        if (run.phase() === 'final reads') readWhenServing(request, done);
+      });
+    });
+  }
+
   /** The operations and nodes for which the broker has always chosen another node. */
   const unreachable = new Set<string>();
 
@@ -77,7 +96,7 @@ export function readInRounds(
     const { nodes } = run.header;
     const target = `${request.operation} ${request.node}`;
     participants.takeResponders();
-    read(request, (completion) => {
+    readWhenServing(request, (completion) => {
       const [responder, ...others] = participants.takeResponders();
       const wasDiverted = others.length === 0 && responder !== request.node && nodes.includes(responder!);
       if (wasDiverted && attempt >= ATTEMPTS_PER_NODE * nodes.length) unreachable.add(target);
