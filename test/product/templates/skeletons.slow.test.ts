@@ -86,7 +86,7 @@ const LANGUAGES = {
 async function createProject(name: string, system: string, language: string): Promise<string> {
   const folder = join(project, `${name}-${language}`);
   mkdirSync(folder);
-  writeFileSync(join(folder, 'package.json'), '{"devDependencies": {"touchstone": "1.0.0"}}');
+  writeFileSync(join(folder, 'package.json'), '{"type": "module", "devDependencies": {"touchstone": "1.0.0"}}');
   expect(await runCli(['init', folder, '--system', system, '--language', language])).toMatchObject({
     code: 0,
     err: '',
@@ -155,4 +155,19 @@ for (const base of [...Object.keys(BANK_SYSTEMS), 'broadcast'])
 test('a system of servers has no node to write', async () => {
   const { code, err } = await runCli(['init', project, '--system', join(PACKAGE_ROOT, 'examples/wallet/system.yaml')]);
   expect([code, err]).toEqual([2, expect.stringContaining('describes servers')]);
+});
+
+test('a project that is no ES module is told to become one, which the skeleton in TypeScript needs', async () => {
+  const folder = join(project, 'commonjs');
+  mkdirSync(folder);
+  writeFileSync(join(folder, 'package.json'), '{"type": "commonjs", "devDependencies": {"touchstone": "1.0.0"}}');
+  const { out } = await runCli([
+    'init',
+    folder,
+    '--system',
+    writeSystem('lock.yaml', LOCK),
+    '--language',
+    'typescript',
+  ]);
+  expect(out).toContain('npm pkg set type=module');
 });

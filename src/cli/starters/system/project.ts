@@ -12,7 +12,7 @@ import type { Scenario } from '../../../scenario/scenario.js';
 import { ScenarioError } from '../../../scenario/scenario-error.js';
 import { formatSystemEditorSchema } from '../../../scenario/schema/editor-schema.js';
 import { findFolderContaining } from '../../../support/package-root.js';
-import { planManifest } from '../manifest.js';
+import { planManifest, readManifest } from '../manifest.js';
 import { formatConformanceWorkflow, STARTER_LANGUAGES } from '../node.js';
 import {
   GENERATED_MARKER,
@@ -75,7 +75,10 @@ export function createSystemStarter(system: System, language: string, folder: st
 
   const test = `${skeleton.tools.includes('typescript') ? 'tsc && ' : ''}touchstone ${conform} --sim`;
   const manifest = planManifest(folder, skeleton.tools, test);
-  const install = [manifest.steps[0], ...skeleton.prepare];
+  const { type } = readManifest(join(folder, 'package.json')) ?? { type: 'module' };
+  // Node.js runs a .ts file with imports only as an ES module, and an existing package.json is kept.
+  const asModule = skeleton.nodeFile.endsWith('.ts') && type !== 'module' ? ['npm pkg set type=module'] : [];
+  const install = [manifest.steps[0], ...asModule, ...skeleton.prepare];
   const repository = findFolderContaining('.git', resolve(folder));
   const subfolder = repository === undefined ? '' : relative(repository, folder);
   const { setup } = STARTER_LANGUAGES[language];
