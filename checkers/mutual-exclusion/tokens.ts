@@ -14,7 +14,7 @@ import { formatLock, lockAt } from './sections.js';
 /**
  * A fencing token lets a resource reject a holder that does not know that it has been replaced. That takes two things: each
  * holder's token is higher than those of all earlier holders, and the resource never goes back to a lower one. A node counts
- * as a resource if it reports a guarded event with the token of another node.
+ * as a resource if it reports a guarded event with the token of another node, or with one that it has sent to itself as a holder.
  *
  * Holders are ordered by their grants. One that pauses while its grant is in flight enters late, and is a former holder from the start.
  */
@@ -56,13 +56,24 @@ function readUses(history: History, kinds: readonly string[]): TokenUse[] {
 const fencedEventsOf = oncePerHistory((history): ReadonlyMap<number, TokenUse> => {
   const { token, enter, guards } = history.header.spec.mutualExclusion!;
   if (token === undefined) return new Map();
-  const holders = new Map<string, Set<string>>();
+  /** For each lock and token: the first entry of each node with it. */
+  const holders = new Map<string, Map<string, number>>();
   const keyOf = (use: TokenUse) => `${use.lock} ${use.token}`;
-  for (const use of readUses(history, [enter])) getOrCreate(holders, keyOf(use), () => new Set()).add(use.node);
+  for (const use of readUses(history, [enter]))
+    getOrCreate(holders, keyOf(use), () => new Map()).getOrInsert(use.node, use.row);
   const granted = readUses(history, guards?.events ?? []).filter((use) => holders.has(keyOf(use)));
   const resources = new Set(granted.filter((use) => !holders.get(keyOf(use))!.has(use.node)).map(({ node }) => node));
-  return new Map(granted.filter(({ node }) => resources.has(node)).map((use) => [use.row, use]));
+  const isFenced = (use: TokenUse) =>
+    resources.has(use.node) || hasSentTokenToItself(history, use, holders.get(keyOf(use))!.get(use.node)!);
+  return new Map(granted.filter(isFenced).map((use) => [use.row, use]));
 });
+
+/** A node may be both a holder and the resource. If no other node gets the lock, only its own messages show that. */
+function hasSentTokenToItself(history: History, { row, node, token }: TokenUse, entered: number): boolean {
+  return listCarriers(history, { row, token: token!, since: entered })
+    .flatMap(({ deliveries }) => deliveries.map((delivery) => history.ref[delivery]))
+    .some((send) => send > entered && nodeAt(history, send) === node);
+}
 
 /** Whether the event is that of a resource, which need not be inside. */
 export function isFencedEvent(history: History, row: number): boolean {
