@@ -12,8 +12,11 @@ import { chooseBlueprint } from '../support/saboteurs/systems/choose-blueprint.j
 import { sabotageBlueprint } from '../support/saboteurs/systems/sabotages.js';
 import { summarizeBlueprint, trySystem, writeSystem } from '../support/saboteurs/systems/try-system.js';
 
-/** A map, a lease with late grants, a counter whose followers refuse reads, and a register with `cas` and a slow start. */
-const CORRECT_SEEDS = [3, 14, 69, 85];
+/**
+ * A map, a lease with late grants, a counter whose followers refuse reads, a register with `cas` and a slow start, and a lease whose
+ * only holder is also its resource.
+ */
+const CORRECT_SEEDS = [3, 14, 69, 85, 4100];
 /** One for each of thirteen sabotages. A suite ends at its first failure, so these are cheap. */
 const SABOTAGED_SEEDS = [7, 9, 10, 11, 13, 38, 57, 133, 135, 136, 138, 147, 158];
 
@@ -29,12 +32,13 @@ for (const system of systems)
   });
 
 test.each([
-  ['whose followers refuse to read an account passes', 3023, 'long-run', undefined],
-  ['with decimal amounts passes', 3028, 'large-amounts', undefined],
-  ['that recognizes a retry of each operation passes', 3038, 'late-retries', undefined],
-  ['of deposits alone fails if it books a retry again', 3038, 'late-retries', 'books a retry again'],
-  ['fails if it loses the batch that a crash interrupts', 6, 'recovery', 'replies before it writes its batch'],
-] as const)('a ledger %s', async (_, seed, scenario, sabotage) => {
+  ['a store with lagging replicas and no check of their agreement passes', 4093, 'long-run', undefined],
+  ['a ledger whose followers refuse to read an account passes', 3023, 'long-run', undefined],
+  ['a ledger with decimal amounts passes', 3028, 'large-amounts', undefined],
+  ['a ledger that recognizes a retry of each operation passes', 3038, 'late-retries', undefined],
+  ['a ledger of deposits alone fails if it books a retry again', 3038, 'late-retries', 'books a retry again'],
+  ['a ledger fails if it loses the batch that a crash interrupts', 6, 'recovery', 'replies before it writes its batch'],
+] as const)('%s', async (_, seed, scenario, sabotage) => {
   const system = { ...chooseBlueprint(seed), host: 'inside' as const, sabotage };
   const { wrongVerdict } = await trySystem(system, [`reference-edge-${scenario}`]);
   expect(wrongVerdict).toBeUndefined();

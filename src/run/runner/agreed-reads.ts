@@ -70,8 +70,10 @@ export function createRoundReader(
       (round) => !round.some((read) => read.kind === 'ok' && isKeyBehind(read.result, byKey.get(keyOf(read)) ?? [])),
     );
   }
-  if (finalRead.requestsFor !== undefined && run.system.spec.checks.includes('replica-agreement'))
-    tests.push(agreesOnEachKey);
+  // Final reads that differ keep a user's system from passing, unless the check of a set or a counter accepts them.
+  const isOwnStore = run.header.custom !== undefined && isKeyBehind === undefined;
+  const mustAgree = isOwnStore || run.system.spec.checks.includes('replica-agreement');
+  if (finalRead.requestsFor !== undefined && mustAgree) tests.push(agreesOnEachKey);
   if (tests.length === 0) return createReader();
   return readUntilAccepted(createReader, {
     listReads: () => finalReads,
