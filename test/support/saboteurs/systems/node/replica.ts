@@ -97,20 +97,18 @@ export const startReplica: StartService = (node, system, balances) => {
     });
   }
 
-  /** Only the latest flush to a peer is repeated, because it includes all earlier ones. */
-  const flushes = new Map<string, { count: number }>();
+  /** For each peer: the number of entries that it was sent. */
+  const flushed = new Map<string, number>();
+  /** The peers whose entries are being repeated. A new flush must not restart that timer, or steady updates would keep it from firing. */
+  const repeating = new Set<string>();
 
   function flushTo(peer: string): void {
-    const latest = { count: log.own.length };
-    let start = flushes.get(peer)?.count ?? 0;
-    flushes.set(peer, latest);
-    sendUntil(
-      () => flushes.get(peer) !== latest || acknowledged.get(peer)! >= latest.count,
-      () => {
-        sendEntries(peer, start);
-        start = 0;
-      },
-    );
+    sendEntries(peer, flushed.get(peer) ?? 0);
+    flushed.set(peer, log.own.length);
+    if (!mayLose || repeating.has(peer)) return;
+    repeating.add(peer);
+    const isDone = () => acknowledged.get(peer)! >= flushed.get(peer)! && repeating.delete(peer);
+    node.after(timerMs, () => repeatUntil(node, timerMs, isDone, () => sendEntries(peer, 0)));
   }
 
   function sendEntries(peer: string, start: number): void {
