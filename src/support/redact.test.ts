@@ -56,6 +56,9 @@ test.each([
   [['node', '--token', '--verbose'], []],
   ['node --token --verbose', []],
   [['node', '--token', 'holder'], []],
+  [['node', '--token', 'correct horse'], ['correct horse']],
+  [['node', '--token', '--password', 'hunter22'], ['hunter22']],
+  [['node', '--password=blue whale&co'], ['blue whale&co']],
   [['node', '--token', 'holder42'], ['holder42']],
 ])('the command %j has the passwords %j', (command, expected) => {
   resetSecrets();

@@ -157,15 +157,22 @@ export function addSecretVariables(variables: Readonly<Record<string, string | u
 }
 
 /** As in `--token holder` for a token ring. Masking it would keep a saved scenario with that command from running. */
-const TOKEN_SETTING = /--token[ =]"?[a-z]{1,10}"?(?!\S)/g;
+const TOKEN_SETTING = /--token[ =]("?)[a-z]{1,10}\1(?!\S)/g;
+/** A flag that another flag follows has no value. */
+const SECRET_SWITCH = /--(?:password|token) +(?=--[a-z])/g;
 
-/** A flag may also be a switch that another flag follows. A value in braces is a placeholder. */
+/** Without quotes, a password would end at a space or `&`. */
+function quotePassword(word: string, i: number, words: readonly string[]): string {
+  const isValue = /^--(?:password|token)$/.test(words[i - 1] ?? '') && !/^--[a-z]/.test(word);
+  return isValue ? `"${word}"` : word.replace(/^(--(?:password|token)=)(.+)/s, '$1"$2"');
+}
+
+/** A value in braces is a placeholder. */
 export function addCommandSecrets(command: string | readonly string[]): void {
-  const words = [command].flat();
-  // Without quotes, a password would end at a space or `&`.
-  const quoted = words.map((word, i) => (/^--(?:password|token)$/.test(words[i - 1] ?? '') ? `"${word}"` : word));
-  const text = quoted.join(' ').replace(TOKEN_SETTING, '');
-  const passwords = findPasswords(text).filter((value) => !/^--[a-z]|\{/.test(value));
+  const text = typeof command === 'string' ? command : command.map(quotePassword).join(' ');
+  const passwords = findPasswords(text.replace(SECRET_SWITCH, '').replace(TOKEN_SETTING, '')).filter(
+    (value) => !value.includes('{'),
+  );
   addSecrets(passwords.map((value) => ({ value, name: 'a command', mayBeSetting: true })));
 }
 
