@@ -14,7 +14,8 @@ import { formatLock, lockAt } from './sections.js';
 /**
  * A fencing token lets a resource reject a holder that does not know that it has been replaced. That takes two things: each
  * holder's token is higher than those of all earlier holders, and the resource never goes back to a lower one. A node counts
- * as a resource if it reports a guarded event with the token of another node, or with one that it has sent to itself as a holder.
+ * as a resource if it reports a guarded event with the token of another node. So does the only holder of a run, for a token that it
+ * has sent to itself.
  *
  * Holders are ordered by their grants. One that pauses while its grant is in flight enters late, and is a former holder from the start.
  */
@@ -59,12 +60,14 @@ const fencedEventsOf = oncePerHistory((history): ReadonlyMap<number, TokenUse> =
   /** For each lock and token: the first entry of each node with it. */
   const holders = new Map<string, Map<string, number>>();
   const keyOf = (use: TokenUse) => `${use.lock} ${use.token}`;
-  for (const use of readUses(history, [enter]))
-    getOrCreate(holders, keyOf(use), () => new Map()).getOrInsert(use.node, use.row);
+  const entries = readUses(history, [enter]);
+  const hasOneHolder = new Set(entries.map(({ node }) => node)).size === 1;
+  for (const use of entries) getOrCreate(holders, keyOf(use), () => new Map()).getOrInsert(use.node, use.row);
   const granted = readUses(history, guards?.events ?? []).filter((use) => holders.has(keyOf(use)));
   const resources = new Set(granted.filter((use) => !holders.get(keyOf(use))!.has(use.node)).map(({ node }) => node));
   const isFenced = (use: TokenUse) =>
-    resources.has(use.node) || hasSentTokenToItself(history, use, holders.get(keyOf(use))!.get(use.node)!);
+    resources.has(use.node) ||
+    (hasOneHolder && hasSentTokenToItself(history, use, holders.get(keyOf(use))!.get(use.node)!));
   return new Map(granted.filter(isFenced).map((use) => [use.row, use]));
 });
 
