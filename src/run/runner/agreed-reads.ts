@@ -2,9 +2,10 @@ import { isDeepStrictEqual } from 'node:util';
 import type { RecordedOperation } from '../../../checkers/core/rules/operations.js';
 import type { EndedOperation, FinalRead } from '../../banks/system/system.js';
 import { ERROR_CODES } from '../../history/error-codes.js';
+import type { SystemSpec } from '../../history/header.js';
 import { canonicalJson } from '../../history/json/exact-json.js';
 import { hasBothNames, invocationRenameOf } from '../../history/meaning-results.js';
-import { toOwnFields } from '../../history/rename.js';
+import { toCheckFields, toOwnFields } from '../../history/rename.js';
 import { withSortedElements } from '../../history/sets.js';
 import { traitsOf } from '../../history/traits.js';
 import { groupByKey } from '../../support/collections.js';
@@ -73,7 +74,7 @@ export function createRoundReader(
   // Final reads that differ keep a user's system from passing, unless the check of a set or a counter accepts them.
   const isOwnStore = run.header.custom !== undefined && isKeyBehind === undefined;
   const mustAgree = isOwnStore || run.system.spec.checks.includes('replica-agreement');
-  if (finalRead.requestsFor !== undefined && mustAgree) tests.push(agreesOnEachKey);
+  if (finalRead.requestsFor !== undefined && mustAgree) tests.push((round) => agreesOnEachKey(round, run.system.spec));
   if (tests.length === 0) return createReader();
   return readUntilAccepted(createReader, {
     listReads: () => finalReads,
@@ -85,9 +86,14 @@ export function createRoundReader(
 }
 
 /** Whether the reads of each key have returned the same value. The order of a list is left to the checks. */
-function agreesOnEachKey(round: readonly RecordedOperation[]): boolean {
+function agreesOnEachKey(round: readonly RecordedOperation[], { checks, sessionField }: SystemSpec): boolean {
   const answered = round.filter(({ kind }) => kind === 'ok');
-  const formatValue = ({ result }: RecordedOperation) => canonicalJson(withSortedElements(result).value ?? null);
+  // Of a read that has no meaning, `replica-agreement` compares all but the session token.
+  const comparesAll = checks.includes('replica-agreement') && !answered.some(({ result }) => 'value' in result);
+  function formatValue({ result }: RecordedOperation): string {
+    const { $token, ...state } = toCheckFields(result, sessionField === undefined ? {} : { $token: sessionField });
+    return canonicalJson(comparesAll ? state : (withSortedElements(result).value ?? null));
+  }
   return groupByKey(answered, (read) => canonicalJson(read.arguments.key))
     .values()
     .every((reads) => new Set(reads.map(formatValue)).size === 1);

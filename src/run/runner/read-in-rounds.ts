@@ -58,7 +58,11 @@ export function readInRounds(
   const start = clock();
   let lastProgress = start;
   const patience = patienceOf(run.scenario);
-  const mayTimersAct = createTimerWait(run.host);
+  let mayTimersAct = createTimerWait(run.host);
+  const mayWarmUp = createTimerWait(run.host);
+  const warmUpLimit = patience?.total ?? (isLimitSet(run.scenario, 'settle') ? run.scenario.limits.settle : Infinity);
+  /** The time spent on replicas that warm up, which leaves the nodes no less time to agree. */
+  let warmUpTime = 0;
   /** For each node: how long its requests have timed out since its last reply. */
   const silences = new Map<string, number>();
 
@@ -79,11 +83,16 @@ export function readInRounds(
   /** A replica that has restarted may refuse requests until it has warmed up. Without its answer, its agreement cannot be checked. */
   function readWhenServing(request: RoundRequest, done: (completion?: OperationCompletion) => void): void {
     read(request, (completion) => {
-      const waited = clock() - start;
       const isUnavailable = completion?.errorCode === ERROR_CODES.temporarilyUnavailable.code;
-      if (!isUnavailable || !promisesAgreement(run.system.spec) || !mayTimersAct(waited)) return done(completion);
-      run.scheduleTimeout(run.host.now() + Math.max(run.scenario.limits.quiet, Math.floor(waited / 2)), () => {
-        if (run.phase() === 'final reads') readWhenServing(request, done);
+      const mayWait = isUnavailable && promisesAgreement(run.system.spec) && warmUpTime < warmUpLimit;
+      if (!mayWait || !mayWarmUp(warmUpTime)) return done(completion);
+      const pause = Math.max(run.scenario.limits.quiet, Math.floor(warmUpTime / 2));
+      warmUpTime += pause;
+      run.scheduleTimeout(run.host.now() + pause, () => {
+        if (run.phase() !== 'final reads') return;
+        mayTimersAct = createTimerWait(run.host);
+        participants.takeResponders();
+        readWhenServing(request, done);
       });
     });
   }
@@ -117,7 +126,7 @@ export function readInRounds(
     const shown = STANDSTILL_WITH_TIMERS * run.scenario.limits.quiet;
     const awaitsTimers = patience === undefined && !isLimitSet(run.scenario, 'settle') && mayTimersAct(standstill);
     const pause = reader.pauseAfterRound(awaitsTimers ? Math.min(standstill, shown) : standstill);
-    if (pause === undefined || (clock() >= start + reader.timeout && !awaitsTimers)) return onEnd();
+    if (pause === undefined || (clock() >= start + warmUpTime + reader.timeout && !awaitsTimers)) return onEnd();
     // A long wait would otherwise fill the history with equal reads.
     const isLong = patience !== undefined || (awaitsTimers && standstill > 2 * shown);
     const backoff = isLong && pause > 0 ? Math.floor((patience === undefined ? standstill : clock() - start) / 4) : 0;
