@@ -48,7 +48,7 @@ describe('a suite', () => {
     const { code, out } = await touchstone(`conform ./system.yaml --sim --seeds 1 --jobs 1 ${files}`);
     expect({ code, ...JSON.parse(out) }).toMatchObject({ code: 3, outcome: 'undecided', asExpected: false });
     expect(read('j.xml')).toMatch(/<testsuites .* failures="1"/);
-    expect(read('b.svg')).toMatch(/(\d+) of \1, undecided/);
+    expect(read('b.svg')).toMatch(/\b([1-9]\d*) of \1, undecided/);
     for (const file of ['m.md', 'c.csv']) expect(read(file)).toMatch(/unknown.*the generated search is undecided/);
   });
 });

@@ -95,6 +95,7 @@ export function createSystemStarter(system: System, language: string, folder: st
     listSteps: (invocation) => [...install, `${invocation} ${conform} --sim`],
     notes: [
       `That fails until you have written the handlers in ${skeleton.nodeFile}.`,
+      ...asModule.map((step) => `After "${step}", any CommonJS file of your project must end in .cjs.`),
       ...location.notes,
       ...manifest.notes,
     ],
