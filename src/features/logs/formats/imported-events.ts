@@ -19,8 +19,6 @@ export interface ImportedEvents {
   /** For each process, the number of events and the number of operations so far. */
   readonly positions: number[];
   readonly ops: number[];
-  /** The kinds of operation that were left out, although one of them returned a value. */
-  readonly skippedResults: Set<number>;
 }
 
 /** The kind indexes of imported events. The kind of a completion is its TX_OUTCOME plus 1. */
@@ -42,7 +40,6 @@ export function createImportedEvents(): ImportedEvents {
     processes: [],
     positions: [],
     ops: [],
-    skippedResults: new Set(),
   };
 }
 

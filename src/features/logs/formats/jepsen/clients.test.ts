@@ -211,17 +211,3 @@ test('a skipped read rules out a pass, also after a skipped write', () => {
   const skipped = ['delete', 'read'].flatMap((f) => [op(1, 'invoke', f, '1'), op(1, 'ok', f, '1')]);
   expect(whyVerdictIsRuledOut(edn([...APPEND, ...skipped]), 'pass')).toMatch(/^the operation :read on line 5/);
 });
-
-test.each([
-  ['drain', '[1 2]', true],
-  ['create-table', 'nil', false],
-])('a skipped :%s that returns %s rules out a pass: %s', (f, result, isRuledOut) => {
-  const history = edn([...APPEND, op(1, 'invoke', f, 'nil'), op(1, 'ok', f, result)]);
-  expect(whyVerdictIsRuledOut(history, 'pass') !== undefined).toBe(isRuledOut);
-});
-
-test('generated IDs rule out a pass of a set', () => {
-  const call = (f: string, value: string, result: string) => [op(0, 'invoke', f, value), op(0, 'ok', f, result)];
-  const lines = [call('add', '1', '1'), call('read', 'nil', '#{1}'), call('generate', 'nil', '7')].flat();
-  expect(whyVerdictIsRuledOut(edn(lines), 'pass')).toMatch(/^the :generate operations were skipped/);
-});

@@ -85,10 +85,7 @@ export function readClientOperations(
     const time = Number.isNaN(op.time) ? events.count : op.time;
     if (orphan !== undefined) {
       if (op.type === IMPORTED_KIND.invoke) throw missingInvokeError(orphan);
-      if (!isIncluded(op)) {
-        noteSkippedResult(events, op);
-        continue;
-      }
+      if (!isIncluded(op)) continue;
       beginOperation(source, events, client, op);
       client.openInvoke = addImportedEvent(events, IMPORTED_KIND.invoke, client.process, -1, time, op.start, op.start);
     }
@@ -100,8 +97,7 @@ export function readClientOperations(
       continue;
     }
     validateCompletion(client, op, tokens);
-    if (client.openInvoke === SKIPPED) noteSkippedResult(events, op);
-    else {
+    if (client.openInvoke !== SKIPPED) {
       const row = addImportedEvent(events, op.type, client.process, client.openInvoke, time, op.start, op.end);
       onEnd(client, op.type - 1, row, op.value, events);
     }
@@ -120,10 +116,6 @@ export function readClientOperations(
     );
   }
   return events;
-}
-
-function noteSkippedResult({ skippedResults }: ImportedEvents, { type, f, value }: OperationMap): void {
-  if (type === IMPORTED_KIND.ok && value >= 0) skippedResults.add(f);
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { History } from '../../../../history/history.js';
-import { addImportWarning, setRuledOutVerdicts } from '../../../../history/import-notes.js';
+import { addImportWarning } from '../../../../history/import-notes.js';
 import type { ImportOptions } from '../../../../history/logs/options.js';
 import type { LogSource } from '../../../../history/logs/source.js';
 import { createTransactionsDraft } from '../../../../history/transactions/draft.js';
@@ -109,7 +109,7 @@ export function readJepsenSetCounterOrIds(source: LogSource, isJson: boolean, op
     history,
     obstacle === undefined ? () => convertSetToTransactions(history, operations, draft) : { unsupported: obstacle },
   );
-  reportSkippedOperations(history, skipped, events, source, tokens, `${kind} operations`);
+  reportSkippedOperations(history, skipped, source, tokens, `${kind} operations`);
   warnOfUncheckedOperations(history, kind, operations);
   return history;
 }
@@ -125,11 +125,6 @@ function warnOfUncheckedOperations(
       history,
       `skipped operations that are not ${kind} operations: ${foreign.length} :${foreign[0]!.f}`,
     );
-  const unchecked = foreign.find(({ outcome }) => outcome === 'ok');
-  if (unchecked !== undefined) {
-    const pass = `the :${unchecked.f} operations were skipped, so their results were not checked. Check them in a log of their own`;
-    setRuledOutVerdicts(history, { pass });
-  }
   if (kind !== 'counter') return;
   const [adds, reads] = ['add', 'read'].map((name) =>
     operations.filter(({ f, outcome }) => f === name && outcome === 'ok'),

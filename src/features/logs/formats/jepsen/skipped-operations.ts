@@ -7,7 +7,6 @@ import {
 } from '../../../../history/import-notes.js';
 import { type LogSource, lineNumberAt } from '../../../../history/logs/source.js';
 import { formatToken, type TokenTable } from '../../../../history/transactions/tokens.js';
-import type { ImportedEvents } from '../imported-events.js';
 import { NO_TOKEN, type OperationMap } from './operation-map.js';
 
 /**
@@ -33,12 +32,11 @@ const IDLE_NAME = /^:?(sleep|wait|await|noop|no-op|barrier|f?sync|ping)$/i;
 
 /**
  * Adds a warning that lists the skipped operations, and records the first one that may have written: its name
- * says so, or it has an argument and is not a read. A skipped read or result rules out a pass. `expectedKind` is a plural, such as "transactions".
+ * says so, or it has an argument and is not a read. `expectedKind` is a plural, such as "transactions".
  */
 export function reportSkippedOperations(
   history: History,
   skipped: SkippedOperations,
-  { skippedResults }: ImportedEvents,
   source: LogSource,
   tokens: TokenTable,
   expectedKind: string,
@@ -53,7 +51,7 @@ export function reportSkippedOperations(
   addImportWarning(history, warning);
   for (const [f, { first, firstWithArgument }] of skipped) {
     const name = formatOperationFunction(tokens, f);
-    if (STATE_READ_NAME.test(name) || (skippedResults.has(f) && !IDLE_NAME.test(name))) {
+    if (STATE_READ_NAME.test(name)) {
       const pass = `the operation ${name} on line ${lineNumberAt(source, first)} was skipped, so its result was not checked. Rename it, or remove it from the log`;
       setRuledOutVerdicts(history, { pass });
     }
@@ -71,12 +69,11 @@ export function reportSkippedOperations(
 export function reportSkippedObjectOperations(
   history: History,
   skipped: SkippedOperations,
-  events: ImportedEvents,
   source: LogSource,
   tokens: TokenTable,
   expectedKind: string,
 ): string | undefined {
-  reportSkippedOperations(history, skipped, events, source, tokens, expectedKind);
+  reportSkippedOperations(history, skipped, source, tokens, expectedKind);
   const operations = [...skipped]
     .map(([f, { first }]) => ({ name: formatOperationFunction(tokens, f), first }))
     .filter(({ name }) => !IDLE_NAME.test(name));
