@@ -83,7 +83,7 @@ function checkWithKnownFields(
     findIncompleteErrorResult(calls) ??
     findMissingField(calls) ??
     (isUndecided ? findIgnoredArgument(calls) : undefined) ??
-    (hasFailed ? findUnknownUpdate(checker, header, all) : undefined);
+    (hasFailed ? (findSuspectRename(calls) ?? findUnknownUpdate(checker, header, all)) : undefined);
   if (problem !== undefined) return unsupportedFindings(checker, problem);
 
   const others = hasFailed ? [...meaningAsOneKeyType(calls), ...meaningAsSetupWrites(header.spec, known, calls)] : [];
@@ -162,15 +162,24 @@ function findMissingField(calls: readonly MappedCall[]): string | undefined {
   return undefined;
 }
 
+function hasOnlyEmptyReads(calls: readonly MappedCall[]): boolean {
+  const values = calls.flatMap(({ fields, result }) => (result && fields!.returns?.map((name) => result[name])) ?? []);
+  return values.length > 0 && !values.flat().some(Boolean);
+}
+
 /** Finds a renamed argument of which no read shows a trace. Only the node knows whether its name is spelled right. */
 function findIgnoredArgument(calls: readonly MappedCall[]): string | undefined {
-  const values = calls.flatMap(({ fields, result }) => (result && fields!.returns?.map((name) => result[name])) ?? []);
-  if (values.length === 0 || values.flat().some(Boolean)) return undefined;
+  if (!hasOnlyEmptyReads(calls)) return undefined;
   for (const call of calls) {
     const field = call.fields!.args?.find((name) => Object.hasOwn(call.rename, name));
     if (field !== undefined) return describeIgnoredRename(call, field, 'no read returned any data');
   }
-  const [suspect] = describeSuspectRenames(calls);
+  return findSuspectRename(calls);
+}
+
+/** Empty reads are left to the system file only if it shows a mistake by itself, such as two names for one argument. */
+function findSuspectRename(calls: readonly MappedCall[]): string | undefined {
+  const [suspect] = hasOnlyEmptyReads(calls) ? describeSuspectRenames(calls) : [];
   return suspect && `${suspect}, because no read returned any data`;
 }
 

@@ -367,7 +367,7 @@ test('rejects a header with invalid values', () => {
   expect(read({ nodes: ['N1'] })).toBe(
     `h:1: invalid header: "nodes.0" must match pattern "^[a-z][a-z0-9-]{0,31}$"; ${hint}`,
   );
-  expect(read({ accounts: { a: 1.5 } })).toBe(`h:1: invalid header: "accounts.a" must be integer; ${hint}`);
+  expect(read({ accounts: { a: '1' } })).toBe(`h:1: invalid header: "accounts.a" must be number; ${hint}`);
   expect(read({ host: 'x' })).toBe(
     `h:1: invalid header: "host" must be equal to one of the allowed values: sim, nats, import; ${hint}`,
   );
