@@ -115,7 +115,7 @@ testOnServer('conform on a worker gives the results and files of a local run', a
   // Like --workers, --first leaves out the generated search.
   expect(remote).toEqual(await conform('--jobs', '1', '--first', '99'));
   expect(remote.baseline).toMatch(/^crash: protocol\/died\b.*^overlap: mutual-exclusion\/overlap$/ms);
-  expect(remote.json.conformance.scenarios).toMatchObject({ total: 11, passed: 9 });
+  expect(remote.json.conformance.scenarios).toMatchObject({ total: 14, passed: 12 });
   expect(remote.history).toContain('"seal":true');
   expect(await servers.listStreams()).toEqual([]);
 });

@@ -122,7 +122,8 @@ describe.each([
   const cases = Object.keys(sources).map((name, i) => [name, ...UNMASKABLE[i % UNMASKABLE.length]]);
   test.each(cases)('are refused if %s is %s', async (name, value, why) => {
     const { code, printed, all } = await run([sources[name](value)]);
-    expect(printed).toContain(`the secret in ${name} cannot be masked in histories and reports, because ${why}`);
+    const place = name === 'FILE_SECRET' ? './text.txt' : name;
+    expect(printed).toContain(`the secret in ${place} cannot be masked in histories and reports, because ${why}`);
     expect([code, all.includes(`x${value}`)]).toEqual([2, false]);
   });
 });
