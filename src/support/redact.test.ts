@@ -56,6 +56,7 @@ test.each([
   [['node', '--token', '--verbose'], []],
   ['node --token --verbose', []],
   [['node', '--token', 'holder'], []],
+  [['node', '--password="hunter22"'], ['hunter22']],
   [['node', '--token', 'correct horse'], ['correct horse']],
   [['node', '--token', '--password', 'hunter22'], ['hunter22']],
   [['node', '--password=blue whale&co'], ['blue whale&co']],

@@ -85,7 +85,7 @@ export function createRoundReader(
   });
 }
 
-/** Whether the reads of each key have returned the same value. The order of a list is left to the checks. */
+/** Whether the reads of each key have returned the same value. The order of a list in `value` is left to the checks. */
 function agreesOnEachKey(round: readonly RecordedOperation[], { checks, sessionField }: SystemSpec): boolean {
   const answered = round.filter(({ kind }) => kind === 'ok');
   // Of a read that has no meaning, `replica-agreement` compares all but the session token.

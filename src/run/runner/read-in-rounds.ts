@@ -86,7 +86,8 @@ export function readInRounds(
       const isUnavailable = completion?.errorCode === ERROR_CODES.temporarilyUnavailable.code;
       const mayWait = isUnavailable && promisesAgreement(run.system.spec) && warmUpTime < warmUpLimit;
       if (!mayWait || !mayWarmUp(warmUpTime)) return done(completion);
-      const pause = Math.max(run.scenario.limits.quiet, Math.floor(warmUpTime / 2));
+      const backoff = Math.max(run.scenario.limits.quiet, Math.floor(warmUpTime / 2));
+      const pause = Math.min(backoff, warmUpLimit - warmUpTime);
       warmUpTime += pause;
       run.scheduleTimeout(run.host.now() + pause, () => {
         if (run.phase() !== 'final reads') return;
