@@ -59,7 +59,7 @@ test('a holder whose two late grants arrive together is not accused', () => {
   expect(mutualExclusion.check(history, {}).violations).toEqual([]);
 });
 
-type Step = [to: string, type: string, body: object, fate?: 'lost'] | [holder: string, token: number];
+type Step = [to: string, type: string, body: object, outcome?: 'lost'] | [holder: string, token: number];
 
 /** Takes a step every 2 s: n1 sends a message, which arrives at once, or a holder enters and leaves. `late` holds one back until `arrives`. */
 function checkSteps(...steps: (Step | { late: Step } | 'arrives')[]): string {
@@ -68,13 +68,13 @@ function checkSteps(...steps: (Step | { late: Step } | 'arrives')[]): string {
   const events = steps.flatMap((one, i) => {
     const stamp = (own: object[]) => own.map((event) => ({ ...event, t: 2e9 * i }));
     if (one === 'arrives') return stamp(deliveries.splice(0));
-    const [node, type, body, fate] = 'late' in one ? one.late : one;
+    const [node, type, body, outcome] = 'late' in one ? one.late : one;
     if (typeof type === 'number')
       return stamp(['enter', 'leave'].map((k) => ({ v: 'node', k, node, body: `{"token":${type}}` })));
     const send = { v: 'relay', k: 'send', node: 'n1', seq: ++seq, to: node, type, body: JSON.stringify(body) };
     const end = { v: 'relay', k: 'deliver', node, from: 'n1', fromSeq: seq };
     if ('late' in one) deliveries.push(end);
-    return stamp('late' in one ? [send] : [send, fate === undefined ? end : { ...end, k: 'drop', why: 'loss' }]);
+    return stamp('late' in one ? [send] : [send, outcome === undefined ? end : { ...end, k: 'drop', why: 'loss' }]);
   });
   const section = { enter: 'enter', leave: 'leave', lease: '1s', token: 'token' };
   const spec = { ...minimalHeader().spec, open: true as const, mutualExclusion: section };
@@ -83,7 +83,7 @@ function checkSteps(...steps: (Step | { late: Step } | 'arrives')[]): string {
   return violations.length > 0 ? 'fail' : unjudged.some(({ rule }) => rule === 'token') ? 'unknown' : 'pass';
 }
 
-const grant = (to: string, fence: number, fate?: 'lost'): Step => [to, 'grant', { fence }, fate];
+const grant = (to: string, fence: number, outcome?: 'lost'): Step => [to, 'grant', { fence }, outcome];
 const beat = (to: string, round: number): Step => [to, 'beat', { round }];
 const turn = (to: string, token: number): Step[] => [grant(to, token), [to, token]];
 
@@ -94,8 +94,8 @@ test('a heartbeat whose round equals a token does not make its grant look new', 
   );
 });
 
-test.each([undefined, 'lost'] as const)('nor does a second copy of the grant, if the first is %s', (fate) => {
-  expect(checkSteps(grant('n2', 1, fate), ...turn('n3', 2), ...turn('n2', 1))).toBe('pass');
+test.each([undefined, 'lost'] as const)('nor does a second copy of the grant, if the first is %s', (outcome) => {
+  expect(checkSteps(grant('n2', 1, outcome), ...turn('n3', 2), ...turn('n2', 1))).toBe('pass');
 });
 
 test('an early heartbeat does not excuse a token that was granted too late', () => {

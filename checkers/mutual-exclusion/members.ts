@@ -135,7 +135,7 @@ function isQueueMoving(history: History, requested: number, sections: readonly C
 
 /**
  * Members that take a lock by themselves always have a section open. The run waits for each one that is open after the workload, so
- * this describes a section that has outlasted that wait. A lock that nobody has released may be meant to be kept, as by a leader.
+ * this describes a section that has outlasted that wait. A node such as a leader may hold a lock indefinitely.
  */
 export function describeStarvation(
   history: History,

@@ -11,7 +11,7 @@ const NODES = ['n1', 'n2', 'n3'];
 const INITIAL = 2 ** 40;
 
 interface Style {
-  /** A naive node records only when it is told to, even if it has applied a transfer from beyond the cut. */
+  /** A naive node records only on request, even if it has applied a transfer from beyond the cut. */
   isNaive?: boolean;
   /** A client gets the snapshot, and the nodes report nothing. */
   isReturned?: boolean;

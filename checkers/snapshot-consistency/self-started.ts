@@ -21,7 +21,7 @@ const cutOffTimeOf = oncePerHistory((history): number => {
 
 /**
  * Nodes that begin snapshots by themselves never stop, so the end of a run may interrupt some. Returns whether it may have
- * interrupted an incomplete snapshot whose last event is `row`. `isOvertaken` tells whether another one has begun and completed
+ * interrupted an incomplete snapshot whose last event is `row`. `isOvertaken` is true if another one has begun and completed
  * since then. The nodes have then had their time, and only a message in flight can still hold the first one up.
  */
 export function mayBeInterrupted(history: History, row: number, isOvertaken: boolean): boolean {
