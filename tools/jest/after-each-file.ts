@@ -1,14 +1,15 @@
 import { addEventHandler } from 'jest-circus';
 import { resetSecrets } from '../../src/support/redact.js';
+import { recordCost } from './costs.js';
 
-function afterEachFile(hook: () => void): void {
-  let currentFile: object | undefined;
-  addEventHandler((_, { rootDescribeBlock, currentDescribeBlock }) => {
-    if (currentFile === rootDescribeBlock || currentDescribeBlock !== rootDescribeBlock) return;
-    currentFile = rootDescribeBlock;
-    afterAll(hook);
-  });
+function finishFile(): void {
+  // Test files share a process, so one file's secrets would be masked in the reports of the next.
+  resetSecrets();
+  recordCost(expect.getState().testPath!);
 }
 
-// Test files share a process, so one file's secrets would be masked in the reports of the next.
-afterEachFile(resetSecrets);
+// This hook follows the file's own, because they end the processes whose CPU time it records.
+addEventHandler((_, { rootDescribeBlock: root }) => {
+  const hook = { type: 'afterAll', fn: finishFile, parent: root } as (typeof root.hooks)[number];
+  root.hooks = [...root.hooks.filter(({ fn }) => fn !== finishFile), hook];
+});
