@@ -12,17 +12,16 @@
  * - If it passes, and the hurried run of a fault may just have read the state too early, the finding is cleared. To allow for that,
  *   this second run is patient, and includes the trials that the first did not reach.
  * - If it passes, and other scenarios had used the members, one of those may be the cause, as with a timer that it has set. The whole
- *   scenario then runs on fresh members, and that decides.
+ *   scenario then runs on fresh members. If that passes too, the members' age may be the cause. See aged-members.ts.
  * - Otherwise, the result is undecided.
  *
  * A finding whose cause an earlier scenario has confirmed is not run again. See causes.ts.
  *
  * An exit or a failed assertion may even be a member's reaction to a restored store. It is confirmed with fresh members for each trial,
- * unless an earlier scenario has confirmed the same one.
+ * unless an earlier scenario has confirmed the same one. Fresh members serve few requests, so it is then tried under plain load too.
  */
 
 import { basename, dirname, join, resolve } from 'node:path';
-import { rowsOfKind } from '../../../../../checkers/analysis/event-index.js';
 import { violatedRules } from '../../../../../checkers/core/expected-verdict.js';
 import { findingIdOf, listFindingIds } from '../../../../../checkers/core/finding-id.js';
 import { concludeObligations } from '../../../../../checkers/core/obligations/conclude.js';
@@ -31,7 +30,6 @@ import { rulesInReportOrder } from '../../../../../checkers/core/violation-order
 import { createOutputDirectory, writeOutputFile } from '../../../../app/reports/output-paths.js';
 import type { RunSharing } from '../../../../app/run/performer.js';
 import { formatScenarioFor } from '../../../../app/scenario-files.js';
-import type { History } from '../../../../history/history.js';
 import type { TrialTest } from '../../../../history/trial-events.js';
 import { scenarioNameOf } from '../../../../report/report.js';
 import type { RunResult } from '../../../../run/result.js';
@@ -41,7 +39,6 @@ import type { Scenario } from '../../../../scenario/scenario.js';
 import { splitMessageLines } from '../../../../support/plain-text.js';
 import { maskSecrets } from '../../../../support/redact.js';
 import { publishWork } from '../../../../support/work-channel.js';
-import { deriveScenario } from '../../../search/generate/setups.js';
 import {
   type ComparisonFinding,
   explainFinding,
@@ -55,6 +52,7 @@ import { EARLY_REDELIVERY } from '../../model/trials.js';
 import { hasKnownCause, isFaultSymptom, toSymptom } from '../../report/causes.js';
 import { listDataFindings, listFailingTrials, nameDataFindings } from '../../report/data-findings.js';
 import { isHurriedRun } from '../../waits.js';
+import { countServedRequests, type RequestScript, replaceTrialsByLoad, withAgedMembers } from './aged-members.js';
 import { allowTestedSnapshots, type SessionPool } from './session-pool.js';
 import { FAILED_ASSERTION } from './session-tasks.js';
 import { canOverlap, confirmBesideWatch, makeRoomFor } from './shared-run.js';
@@ -167,7 +165,7 @@ export async function confirmFinding(
       ? confirmBesideWatch(saved, withOnlyTrial(screened.scenario, test), sessions, { ...options, onProgress })
       : runScenario(saved, { ...options, onProgress, snapshots: allowTestedSnapshots(saved, options.host) });
   };
-  const confirmed = await confirmByReruns(screened, rerun, options.signal, finding);
+  const confirmed = await confirmByReruns(screened, rerun, options.signal, finding, sessions?.listScripts());
   if (confirmed?.broken !== undefined && confirmed.verdict.verdict !== 'fail')
     options.onNotice?.(
       `Note: ${screened.history} has a finding whose confirming run did not finish: ${screened.verdict.because}`,
@@ -184,12 +182,16 @@ function saveRerunScenario(scenario: Scenario, screened: RunResult, out: string)
   return saved;
 }
 
-/** Decides which scenarios to run again, and what their results mean. `chosen` is the finding of `screened` to confirm. */
+/**
+ * Decides which scenarios to run again, and what their results mean. `chosen` is the finding of `screened` to confirm, and `scripts` are
+ * the requests that shared members have served.
+ */
 export function confirmByReruns(
   screened: RunResult,
   rerun: Rerun,
   signal?: AbortSignal,
   chosen = findComparisonFinding(screened.checks),
+  scripts: readonly RequestScript[] = [],
 ): Promise<RunResult | undefined> {
   /** Returns undefined if the result of `run` stands. `isPatientRerun` says that it repeats a hurried trial of a fault. */
   async function confirm(run: RunResult, isPatientRerun: boolean): Promise<RunResult | undefined> {
@@ -220,9 +222,25 @@ export function confirmByReruns(
     // The history of a run is an excerpt if its members also served other scenarios.
     if (!run.isExcerpt) return leaveFindingOpen(last, finding, run);
     const whole = await rerun(run.scenario);
-    const why = `${nameTrial(finding)} differed on members that other scenarios had used, but not on new ones. See ${run.history}`;
     const result = (await confirm(whole, false)) ?? whole;
-    return result.verdict.verdict === 'pass' ? withObligation(result, FINDING_REPEATS.note(why)) : result;
+    return result.verdict.verdict === 'pass' ? confirmOnAgedMembers(run, finding, result) : result;
+  }
+
+  /** `passed` is the run of the whole scenario on fresh members. */
+  async function confirmOnAgedMembers(run: RunResult, finding: ComparisonFinding, passed: RunResult) {
+    const { test } = finding.details;
+    const aged = withAgedMembers(withOnlyTrial(run.scenario, test), scripts, countServedRequests(run.log!));
+    let result = await rerun(aged);
+    // That run still restores the stores between its trials. Only a suspicion is worth aging the members for each of them.
+    if (result.verdict.verdict === 'fail') result = await rerun(withFirstTrial(aged, test.name, true));
+    if (result.verdict.verdict === 'fail' || result.broken !== undefined) return result;
+    const differed = `${nameTrial(finding)} differed on members that other scenarios had used, but not on new ones`;
+    if (result.verdict.verdict === 'pass') {
+      const why = `${differed}, even after the same requests without a restore. See ${run.history}`;
+      return withObligation(passed, FINDING_REPEATS.note(why));
+    }
+    const why = `${differed}. After the same requests without a restore, it was undecided. See ${run.history} and ${result.history}`;
+    return { ...withObligation(passed, FINDING_REPEATS.open(why, { cause: 'defect' })), asExpected: false };
   }
 
   return confirm(screened, false);
@@ -239,31 +257,19 @@ function hasOtherOpenTrials({ scenario, verdict }: RunResult, { index }: TrialTe
 
 /** Confirms a failure that the comparison did not find, such as an exit. */
 async function confirmWithFreshMembers(
-  { scenario, log, history, verdict }: RunResult,
+  { scenario, log, history, verdict, checks }: RunResult,
   rerun: Rerun,
 ): Promise<RunResult> {
   const result = await rerun(withFirstTrial(scenario, log && trialResultsOf(log).lastTest, true));
   if (result.broken !== undefined || result.verdict.verdict === 'fail') return result;
-  // Fresh members would also hide a member that exits only after many requests, so an exit is tried under plain load too.
-  if (log !== undefined && rowsOfKind(log, 'run', 'member-exit').length > 0) {
-    const underLoad = await rerun(replaceTrialsByLoad(scenario, log));
-    if (violatedRules(underLoad.checks).includes('protocol/died')) return underLoad;
+  const rules = violatedRules(checks);
+  if (log !== undefined && rules.length > 0) {
+    const underLoad = await rerun(replaceTrialsByLoad(scenario, countServedRequests(log)));
+    if (violatedRules(underLoad.checks).some((rule) => rules.includes(rule))) return underLoad;
   }
   const [failure] = splitMessageLines(verdict.because);
-  const why = `the trials failed with restored stores, but not with fresh members, so that does not count. A member may have reacted to a restore: ${failure} See ${history}`;
+  const why = `the trials failed with restored stores, but not with fresh members or under plain load, so that does not count. A member may have reacted to a restore: ${failure} See ${history}`;
   return withObligation(result, FINDING_REPEATS.note(why));
-}
-
-/** Returns a scenario without restores, with at least twice as many requests as the members of a history have served. */
-function replaceTrialsByLoad(scenario: Scenario, log: History): Scenario {
-  const { steps: _steps, trials: _trials, nodes: _nodes, system: _system, ...fields } = Object(scenario.source);
-  // The history may lack the requests of other scenarios, but the numbers of its own requests count them.
-  const lastRequestNumber = rowsOfKind(log, 'client', 'invoke').reduce((max, row) => Math.max(max, log.seq[row]), 1);
-  const served = lastRequestNumber * log.header.clients.length;
-  return deriveScenario(scenario, scenario.nodes.length, {
-    ...fields,
-    workload: { clients: 2, operations: 2 * served },
-  });
 }
 
 const nameTrial = ({ name, details }: ComparisonFinding) => `the trial "${name}: ${details.test.name}"`;

@@ -16,6 +16,7 @@ import { trialsOf } from '../../definition/trials.js';
 import type { TracedRun, TraceSettings } from '../../model/traced-run.js';
 import type { ComparisonPreview } from '../rounds/preview.js';
 import type { GivenLimits } from '../trial/cross-trial-state.js';
+import { listRequestSteps, type RequestScript } from './aged-members.js';
 import { type MemberSessionOptions, openSession, type Session } from './session.js';
 import { compareOnSession, runSessionTask, type SharedTraceOptions, traceOnSession } from './session-tasks.js';
 import { UnusableMembersError } from './store-marks.js';
@@ -83,6 +84,8 @@ export function createSessionPool() {
   const free: Session[] = [];
   /** The sessions that have served a scenario, each with the key of its members. */
   const used = new WeakMap<Session, string>();
+  /** The requests of each scenario so far, by their text. */
+  const scripts = new Map<string, RequestScript>();
   /** False after `stopSharing`. No session is kept from then on, and `compare` leaves each scenario to a run of its own. */
   let isSharing = true;
   let firstTraces: FirstTraces | undefined;
@@ -110,7 +113,12 @@ export function createSessionPool() {
   ): Promise<Result> {
     const key = keyOfMembers(scenario);
     // The idle members were started for another system or configuration, so they cannot serve this scenario.
-    if (free.some((session) => used.get(session) !== key)) await close();
+    if (free.some((session) => used.get(session) !== key)) {
+      scripts.clear();
+      await close();
+    }
+    const script = listRequestSteps(scenario);
+    scripts.set(canonicalJson(script), script);
     const session = free.pop() ?? start(scenario, options);
     try {
       const result = await use(session);
@@ -141,6 +149,7 @@ export function createSessionPool() {
   return {
     close,
     stopSharing,
+    listScripts: () => [...scripts.values()],
 
     /** Sends the steps of a scenario, and captures their traffic. Returns the reason if they did not finish. */
     async trace(scenario: Scenario, options: SharedTraceOptions): Promise<TracedRun | string> {
