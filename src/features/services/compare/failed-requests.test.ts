@@ -1,5 +1,6 @@
 import {
   add,
+  type FakeReply,
   type FakeService,
   type FakeTask,
   get,
@@ -116,11 +117,11 @@ test.each([
 });
 
 describe("a lock in a member's memory", () => {
-  const lockingUntil = (expiryMs: number): FakeService => ({
+  const lockingUntil = (expiryMs: number, refusal: FakeReply | number = 409): FakeService => ({
     *pay({ memory, readClock }) {
       if (readClock() < memory.lockedUntil) {
         memory.isContended = 1;
-        return 409;
+        return refusal;
       }
       Object.assign(memory, { lockedUntil: readClock() + expiryMs, isContended: 0 });
       yield* add('total', 5);
@@ -135,6 +136,31 @@ describe("a lock in a member's memory", () => {
   ])('must not outlast the patience after %s', (_, scenario) => {
     expect(compareFakeService(lockingUntil(Infinity), scenario).text).toMatch(/^unknown: .* did not recover .*409/);
     expect(compareFakeService(lockingUntil(5000), scenario).verdict).toBe('pass');
+  });
+
+  test.each([400, 403, 429, { status: 200, body: { ok: false } }])('is found if it refuses with %j', (refusal) => {
+    for (const scenario of [RACE, FAULTS])
+      expect(compareFakeService(lockingUntil(Infinity, refusal), scenario).text).toMatch(
+        /^unknown: .* did not recover/,
+      );
+  });
+
+  test('is not assumed if a token expires during the trial', () => {
+    const expiring: FakeService = {
+      restoreError: 'no restore',
+      *pay({ memory, readClock }) {
+        memory.expiry ??= readClock() + 1500;
+        if (readClock() > memory.expiry) return 401;
+        try {
+          yield* add('total', 5);
+        } catch {
+          yield* sleep(1800);
+          return 500;
+        }
+        return 200;
+      },
+    };
+    expect(compareFakeService(expiring, FAULTS).verdict).toBe('pass');
   });
 
   test('is not assumed if the service is sold out', () => {

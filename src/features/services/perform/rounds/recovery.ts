@@ -7,7 +7,7 @@ import { isAcknowledged } from '../../compare/serial-runs.js';
 import type { Cell } from '../../compare/state/rows.js';
 import { listChangedCells } from '../../compare/state/states.js';
 import { parseStoredTime } from '../../model/stored-time.js';
-import { findSerialRuns, type Round, readTrialState } from '../controls/round.js';
+import { findSerialRuns, markRefusalsInBody, type Round, readTrialState } from '../controls/round.js';
 import { addSerialRun } from '../controls/round-serial-runs.js';
 import { performSample } from '../controls/samples.js';
 import { runPlan } from '../trial/planned-trials.js';
@@ -50,27 +50,42 @@ export function* awaitRecovery(round: Round, plan: TrialPlan): TrialTask<TrialRe
   }
 }
 
-const isBlocked = (request: TrialRequest) => hasFailed(request) || hasConflictStatus(Object(request.reply));
-
 /**
- * A race or a fault may leave a lock in a member's memory, so that every later request meets a conflict. Fresh members would hide that, and
+ * A race or a fault may leave a lock in a member's memory, so that every later request is refused. Fresh members would hide that, and
  * it may be the very reason why they are needed. So the trial's first request is sent to its members again. Returns it if it is still
- * blocked after `limits.patience`, and `regular` if a serial run shows that the same requests may be blocked anyway, as when sold out.
+ * blocked after `limits.patience`, and `regular` if runs without the race or the fault block it too, as when sold out.
  */
 export function* findLastingBlock(round: Round, plan: TrialPlan): TrialTask<TrialRequest | 'regular' | undefined> {
   const { runner } = round;
+  const { context } = runner.ports;
   const [first] = plan.requests;
-  if (!round.usesFreshMembers || !isBlocked(yield* sendUntilServed(runner, first))) return undefined;
+  // A crash may rightly lose a session, and with it the right to send the request.
+  const hasCrash = plan.fault?.kind === 'crash' || plan.crashesSender;
+  const isConflict = (request: TrialRequest) => hasFailed(request) || hasConflictStatus(Object(request.reply));
+  function* findBlocked(): TrialTask<TrialRequest | undefined> {
+    const [request] = markRefusalsInBody(round, [yield* sendUntilServed(runner, first)]);
+    return (hasCrash ? isConflict(request) : !isAcknowledged(request)) ? request : undefined;
+  }
+
+  if (!round.usesFreshMembers || (yield* findBlocked()) === undefined) return undefined;
   // This covers a trial whose requests were each sent again.
   const control = yield* runSerially(runner, [...plan.requests, ...plan.requests, first, first]);
-  if (!control.requests.every(isAcknowledged)) return 'regular';
+  if (!markRefusalsInBody(round, control.requests).every(isAcknowledged)) return 'regular';
   // That run has replaced the members.
+  const start = context.now();
   yield* runPlan(runner, plan);
+  const trialDuration = context.now() - start;
   for (let attempt = 1, waited = 0; ; attempt++) {
-    const request = yield* sendUntilServed(runner, first);
-    if (!isBlocked(request)) return undefined;
+    const request = yield* findBlocked();
+    if (request === undefined) return undefined;
     if (attempt < TRIAL_ATTEMPTS) continue;
-    if (waited >= runner.pace.patience) return request;
+    if (waited >= runner.pace.patience) {
+      if (isConflict(request)) return request;
+      // A token or a cart from `given` may have expired during the trial.
+      yield* runSerially(runner, [first]);
+      yield* runner.settle(trialDuration);
+      return (yield* findBlocked()) === undefined ? request : 'regular';
+    }
     const wait = Math.max(runner.pace.firstRecheck, waited);
     waited += wait;
     yield* runner.settle(wait);
