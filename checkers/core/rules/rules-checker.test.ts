@@ -112,6 +112,17 @@ test.each<[string, string, Always]>([
 test.each<[string, Always, string]>([
   ['a misspelled field', ({ result }) => assert(result.left < 9 && !result.oversod), 'unknown'],
   ['a field in another case', ({ result }) => assert(result.left < 9 && !result.over_sold), 'unknown'],
+  [
+    'a similar name for a field that shows harm',
+    ({ result }) => assert(result.left < 9 && !result.oversell),
+    'unknown',
+  ],
+  [
+    'a similar name for a field that shows none',
+    ({ result }) => assert(result.left < 9 && result.oversell !== 1),
+    'pass',
+  ],
+  ['an optional field', ({ result }) => assert(result.left < 9 && !result.error), 'pass'],
   ['both of two similar fields', ({ result }) => assert(result.oversod ?? result.oversold), 'pass'],
   ['an absent field with a related name', ({ result }) => assert(result.left < 9 && !result.oversoldAt), 'pass'],
 ])('decides a rule that reads %s beside one that exists', (_, rule, verdict) => {
@@ -120,10 +131,11 @@ test.each<[string, Always, string]>([
 
 const isLarge = (id: number) => id > 9;
 const verify = (id: number) => assert(id > 0);
-test.each<[string, Always, boolean | undefined]>([
+test.each<[string, Always, boolean]>([
   ['tests a wrong constant', ({ args: { id } }) => (id === 9 ? verify(id) : undefined), false],
   ['is guarded by a helper', ({ args, result }) => (isLarge(args.id) ? assert(result.ids) : undefined), false],
-  ['is about a rare result', ({ result }) => (result.ids?.includes(9) ? assert(result.lost) : undefined), undefined],
+  ['is about a rare result', ({ result }) => (result.ids?.includes(9) ? assert(result.lost) : undefined), false],
+  ['tests a mistyped value', ({ result }) => (result.ids?.[0] === '1' ? assert(result.lost[0]) : undefined), false],
   ['asserts once', ({ args }) => (args.id === 2 ? assert(args.id > 0) : undefined), true],
   ['asserts in a helper', ({ args }) => args.id && verify(args.id), true],
   ['uses console.assert', ({ start }) => console.assert(start > 0), true],
@@ -133,7 +145,6 @@ test.each<[string, Always, boolean | undefined]>([
 ])('knows whether a rule that %s was tested', (_, rule, isTested) => {
   const { coverage } = checkWithRules({ always: { rule, other: ({ start }) => assert(start > 0) } }, CALLS);
   expect(coverage.testedRules).toEqual({ rule: isTested, other: true });
-  expect(coverage.warnings.includes('the rule "rule" never reached an assertion')).toBe(isTested === undefined);
 });
 
 test.each<[string, Eventually, number[]]>([

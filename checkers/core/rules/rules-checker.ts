@@ -104,7 +104,7 @@ function checkRules(history: History, rules: readonly UserRule[], exported: obje
     const result = rule.section === 'always' ? checkAlways(rule, run) : checkEventually(rule, run);
     if (typeof result === 'string') {
       const { samples, holds } = prepareReplay(rule, run);
-      const absent = findAbsentFields(rule, samples, run.operations);
+      const absent = findAbsentFields(rule, samples, run.operations, holds);
       for (const field of absent) findings.warn(describeAbsentField(rule, field));
       const misspelled = absent.find(({ intended }) => intended !== undefined);
       const strength = result === 'held' ? rateRule(rule, holds, samples, absent.length > 0) : result;
@@ -160,7 +160,7 @@ function listTestedRules({ history, warn }: FindingsBuilder, held: ReadonlyMap<U
   const isAnyTested = [...held.values()].some(isEnough);
   const tested: Record<string, boolean> = {};
   for (const [{ id, name }, strength] of held) {
-    const isExcused = isShrunk(history) || (isAnyTested && (isAimed || strength === 'not-needed'));
+    const isExcused = isShrunk(history) || (isAnyTested && isAimed);
     if (isEnough(strength) || !isExcused) tested[id] = isEnough(strength);
     // Otherwise the open obligation says so.
     if (strength !== 'tested' && tested[id] !== false) warn(`the rule "${name}" never reached an assertion`);

@@ -1,20 +1,22 @@
 /** Decides what it is worth that a rule held: a mistake in the rule may have kept it from failing. */
 
-import { groupByKey } from '../../../src/support/collections.js';
+import { mapJsonValues } from '../../../src/history/json/exact-json.js';
+import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
 import { didYouMean, editDistance } from '../../../src/support/did-you-mean.js';
+import { isJsonContainer } from '../../../src/support/exact-numbers.js';
 import { analyzeRule } from './assertions.js';
 import { callRule, inputAt, type RuleInput, type Timeline, type UserRule } from './call-rule.js';
 import { createView, failsOnWrongResponse, stopWatchedCall } from './idle.js';
+import { copyFrozen } from './operations.js';
 import type { RuleOperation } from './types.js';
 
 /**
  * - `tested`: an assertion ran.
  * - `could-fail`: none ran, but a wrong response would have failed one.
- * - `not-needed`: its assertions are for results that the system did not return.
- * - `unreached`: it stopped at the arguments or at an absent field, so no result could have failed it.
+ * - `unreached`: its conditions kept it from every assertion. A rare result looks the same as a mistyped one.
  * - `cannot-fail`: no history can fail it.
  */
-export type RuleStrength = 'tested' | 'could-fail' | 'not-needed' | 'unreached' | 'cannot-fail';
+export type RuleStrength = 'tested' | 'could-fail' | 'unreached' | 'cannot-fail';
 
 /** Calls a rule as its check did, with the operations seen through `view`. Returns true if no call threw. */
 export type RuleReplay = (rule: UserRule, view?: (operation: RuleOperation) => RuleOperation) => boolean;
@@ -38,8 +40,7 @@ export function rateRule(
   if (samples.some((input) => failsOnWrongResponse(rule, input))) return code.hasFailure ? 'tested' : 'could-fail';
   if (code.hasFailure) return 'unreached';
   // If the probe held despite calls, they lack a matcher, or the rule catches their errors.
-  if (!code.hasAssertion || code.calls > 0) return 'cannot-fail';
-  return readsResults ? 'not-needed' : 'unreached';
+  return !code.hasAssertion || code.calls > 0 ? 'cannot-fail' : 'unreached';
 }
 
 /** Returns the exported functions that assert, but that no rule uses. Each may be a helper of another file, or a forgotten rule. */
@@ -70,7 +71,10 @@ export function sampleInputs(timeline: Timeline): RuleInput[] {
 
 export interface AbsentField {
   field: string;
-  /** A field that the operations do have, that the rule does not name, and whose name differs by one character or in case. */
+  /**
+   * A field that the operations do have, and that the rule does not name. Its name differs by one character or in case, or it is similar
+   * and the rule would fail if it read that field instead.
+   */
   intended: string | undefined;
 }
 
@@ -79,6 +83,7 @@ export function findAbsentFields(
   rule: UserRule,
   inputs: readonly RuleInput[],
   all: readonly RuleOperation[],
+  holds: RuleReplay,
 ): AbsentField[] {
   // This leaves out computed keys, and the fields that assertion libraries look for.
   const { fields } = analyzeRule(rule.run);
@@ -105,12 +110,28 @@ export function findAbsentFields(
     const examined = all.filter(({ type }) => types.has(type));
     if (examined.some((one) => (part ? hasKey(Reflect.get(one, part), key) : key in one))) return [];
     const names = new Set(examined.flatMap((one) => (part ? listKeys(Reflect.get(one, part)) : [])));
-    // More distant names are often related fields, such as `locked` and `unlocked`.
-    const near = [...names].filter(
-      (name) => !fields.has(name) && editDistance(key.toLowerCase(), name.toLowerCase()) <= 1,
-    );
-    return { field, intended: didYouMean(key, near) };
+    function mayBeIntended(name: string): boolean {
+      const [read, present] = [key, name].map((one) => one.toLowerCase());
+      if (editDistance(read, present) <= 1) return true;
+      // These are often related fields, such as `locked` and `unlocked`.
+      if (read.includes(present) || present.includes(read) || didYouMean(key, [name]) === undefined) return false;
+      return !holds(rule, createAliasView(rule, key, name));
+    }
+    const candidates = [...names].filter((name) => !fields.has(name) && mayBeIntended(name));
+    return { field, intended: didYouMean(key, candidates) };
   });
+}
+
+/** Returns a view in which each object with the field `name` has its value under `alias` too. */
+function createAliasView({ realm }: UserRule, alias: string, name: string) {
+  const addAlias = (value: unknown) =>
+    isJsonContainer(value) && name in value ? { ...value, [alias]: Reflect.get(value, name) } : value;
+  const copies = new Map<RuleOperation, RuleOperation>();
+  return (one: RuleOperation) =>
+    getOrCreate(copies, one, () => {
+      const [args, result] = [one.args, one.result].map((part) => part && mapJsonValues(part, addAlias));
+      return copyFrozen({ ...one, args, result }, realm) as RuleOperation;
+    });
 }
 
 function listKeys(value: unknown): string[] {
