@@ -1,5 +1,5 @@
 /**
- * Checks read only the reply that completed an operation. If a node answers one request with two results, the second goes unread, and
+ * Checks read only the reply that completed an operation. If one request gets two results, the second goes unread, and
  * may be the one that shows a bug. That is no proof of `protocol/contradiction`, because a node may repeat a request internally.
  */
 
@@ -18,17 +18,20 @@ import { truncateMessage } from '../findings.js';
 import { type Obligation, obligate } from './obligation.js';
 import { type CheckResult, type RunFacts, sourceOfOperation } from './run-facts.js';
 
-/** Without a fault, the replies of one node to a request that it received once must agree in the fields that checks read. */
+/**
+ * The replies to one request must agree in the fields that checks read, whichever nodes send them. An update is excused after a fault or
+ * a second delivery, which may make a correct system execute it twice. A read is excused only by a concurrent update.
+ */
 export function requireSingleResults({ history, checks, isSelection }: RunFacts): Obligation[] {
   if (isSelection || history.header.custom === undefined) return [];
   const replies = clientRepliesOf(history);
   if (!replies.some(({ isExtra }) => isExtra)) return [];
   const results = replies.filter(({ requests, row }) => requests === 1 && history.types[history.type[row]] !== 'error');
   const deliveries = groupByKey([...rowsOfKind(history, 'relay', 'deliver')], (row) => history.ref[row]);
-  for (const [first, ...later] of groupByKey(results, ({ request, node }) => `${request} ${node}`).values()) {
-    if (deliveries.get(first.request)?.length !== 1) continue;
+  for (const [first, ...later] of groupByKey(results, ({ request }) => request).values()) {
     for (const second of later) {
-      const difference = !faultLookupOf(history)(-1, second.row) && describeDifference(history, checks, first, second);
+      const mayRunTwice = deliveries.get(first.request)?.length !== 1 || faultLookupOf(history)(-1, second.row);
+      const difference = describeDifference(history, checks, first, second, mayRunTwice);
       if (!difference) continue;
       const group = 'a request got two different results';
       const why = `${group}: ${difference}. No check read the second one. Reply once, or repeat the same result`;
@@ -44,21 +47,25 @@ function describeDifference(
   checks: readonly CheckResult[],
   first: ObservedReply,
   second: ObservedReply,
+  mayRunTwice: boolean,
 ): string | undefined {
   const { spec } = history.header;
   const request = clientOperationsOf(history).args(first.operation);
   const name = String(request.do);
   const meaning = meaningOf(spec, name);
+  const isUpdate = isUpdateIn(spec, request);
+  if (mayRunTwice && isUpdate) return undefined;
   // A transaction may only read.
-  const mayBeRead = meaning === 'txn' || !isUpdateIn(spec, request);
+  const mayBeRead = meaning === 'txn' || !isUpdate;
   if (mayBeRead && mayBeNewer(history, checks, second)) return undefined;
   const rename = operationMeaningOf(spec, name)?.rename;
   const bodies = [first, second].map(({ row }) => toCheckFields(history.body(row), rename));
   for (const field of checks.flatMap((check) => operationsReadBy(check.request).get(meaning)?.returns ?? [])) {
     if (!bodies.every((body) => field in body)) continue;
     const [one, other] = bodies.map((body) => canonicalJson(body[field]));
+    const then = second.node === first.node ? 'then' : second.node;
     if (one !== other)
-      return `${first.node} answered "${name}" with ${truncateMessage(one)} (event ${first.row}), and then with ${truncateMessage(other)} (event ${second.row})`;
+      return `${first.node} answered "${name}" with ${truncateMessage(one)} (event ${first.row}), and ${then} with ${truncateMessage(other)} (event ${second.row})`;
   }
   return undefined;
 }
