@@ -92,7 +92,7 @@ export function readJepsenBank(source: LogSource, isJson: boolean, options: Jeps
     unsupported:
       "reads in Jepsen's bank workload do not show which transfers they reflect; omit --level to check the balances",
   });
-  reportSkippedOperations(history, skipped, source, tokens, 'reads or transfers');
+  reportSkippedOperations(history, skipped, source, isJson, tokens, 'reads or transfers');
   return history;
 }
 

@@ -198,7 +198,7 @@ export function readJepsenObjects(
       : kind === 'queue'
         ? recorded
         : interpretObjectLog(history, recorded, options);
-  const skippedRead = reportSkippedObjectOperations(history, skipped, source, tokens, `${kind} operations`);
+  const skippedRead = reportSkippedObjectOperations(history, skipped, source, isJson, tokens, `${kind} operations`);
   setObjectLog(
     history,
     skippedRead === undefined

@@ -109,7 +109,7 @@ export function readJepsenSetCounterOrIds(source: LogSource, isJson: boolean, op
     history,
     obstacle === undefined ? () => convertSetToTransactions(history, operations, draft) : { unsupported: obstacle },
   );
-  reportSkippedOperations(history, skipped, source, tokens, `${kind} operations`);
+  reportSkippedOperations(history, skipped, source, isJson, tokens, `${kind} operations`);
   warnOfUncheckedOperations(history, kind, operations);
   return history;
 }

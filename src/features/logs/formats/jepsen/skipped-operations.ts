@@ -7,7 +7,9 @@ import {
 } from '../../../../history/import-notes.js';
 import { type LogSource, lineNumberAt } from '../../../../history/logs/source.js';
 import { formatToken, type TokenTable } from '../../../../history/transactions/tokens.js';
-import { NO_TOKEN, type OperationMap } from './operation-map.js';
+import { createEdnLexer } from '../edn/lexer.js';
+import { IMPORTED_KIND } from '../imported-events.js';
+import { createOperationMap, NO_TOKEN, type OperationMap, readNextOperation } from './operation-map.js';
 
 /**
  * The client operations outside the checked workload, by the token of `:f`: their count, and the byte offsets of the
@@ -32,12 +34,13 @@ const IDLE_NAME = /^:?(sleep|wait|await|noop|no-op|barrier|f?sync|ping)$/i;
 
 /**
  * Adds a warning that lists the skipped operations, and records the first one that may have written: its name
- * says so, or it has an argument and is not a read. `expectedKind` is a plural, such as "transactions".
+ * says so, or it is not a read, and has an argument or precedes a checked operation. `expectedKind` is a plural, such as "transactions".
  */
 export function reportSkippedOperations(
   history: History,
   skipped: SkippedOperations,
   source: LogSource,
+  isJson: boolean,
   tokens: TokenTable,
   expectedKind: string,
 ): void {
@@ -49,16 +52,35 @@ export function reportSkippedOperations(
   if (skipped.size > MAX_LISTED) descriptions.push(`and ${skipped.size - MAX_LISTED} more kinds`);
   const warning = `skipped operations that are not ${expectedKind}: ${descriptions.join(', ')}`;
   addImportWarning(history, warning);
+  const succeeded = listSuccessfulFunctions(source, isJson, tokens);
+  const lastChecked = history.length === 0 ? -1 : history.bodyStart(history.length - 1);
   for (const [f, { first, firstWithArgument }] of skipped) {
     const name = formatOperationFunction(tokens, f);
-    if (STATE_READ_NAME.test(name)) {
+    // An operation without arguments may write too, as `:wipe` does, but only a later operation can have seen that.
+    const mayBeSeen = first < lastChecked && !isReadName(name) && !IDLE_NAME.test(name);
+    // A pass needs only one valid explanation, so it may assume that an operation that never succeeded had no effect.
+    if (mayBeSeen && !succeeded.has(f)) {
+      const fail = `the operation ${name} on line ${lineNumberAt(source, first)} was skipped, and it may have written`;
+      setRuledOutVerdicts(history, { fail });
+    }
+    if (STATE_READ_NAME.test(name) || (isReadName(name) && succeeded.has(f))) {
       const pass = `the operation ${name} on line ${lineNumberAt(source, first)} was skipped, so its result was not checked. Rename it, or remove it from the log`;
       setRuledOutVerdicts(history, { pass });
     }
-    const at = UPDATE_NAME.test(name) ? first : isReadName(name) ? undefined : firstWithArgument;
+    const isWrite = UPDATE_NAME.test(name) || (mayBeSeen && succeeded.has(f));
+    const at = isWrite ? first : isReadName(name) ? undefined : firstWithArgument;
     if (at !== undefined && skippedWriteOf(history) === undefined)
       setSkippedWrite(history, `${name} on line ${lineNumberAt(source, at)}`);
   }
+}
+
+/** Returns the tokens of `:f` that have an `:ok`. */
+function listSuccessfulFunctions({ bytes, size }: LogSource, isJson: boolean, tokens: TokenTable): Set<number> {
+  const lexer = createEdnLexer(bytes, size, isJson, tokens);
+  const op = createOperationMap();
+  const functions = new Set<number>();
+  while (readNextOperation(lexer, op)) if (op.type === IMPORTED_KIND.ok) functions.add(op.f);
+  return functions;
 }
 
 /**
@@ -70,10 +92,11 @@ export function reportSkippedObjectOperations(
   history: History,
   skipped: SkippedOperations,
   source: LogSource,
+  isJson: boolean,
   tokens: TokenTable,
   expectedKind: string,
 ): string | undefined {
-  reportSkippedOperations(history, skipped, source, tokens, expectedKind);
+  reportSkippedOperations(history, skipped, source, isJson, tokens, expectedKind);
   const operations = [...skipped]
     .map(([f, { first }]) => ({ name: formatOperationFunction(tokens, f), first }))
     .filter(({ name }) => !IDLE_NAME.test(name));

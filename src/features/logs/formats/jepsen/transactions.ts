@@ -74,7 +74,7 @@ export function readJepsenTransactions(
   if (draft.duplicate !== undefined) {
     if (!invokePresence.hasInvokes) throw duplicateWriteError(source, draft, events);
     setTransactions(history, { unsupported: 'the log writes a value to one key more than once' });
-    reportSkippedOperations(history, filter.skipped, source, tokens, 'transactions');
+    reportSkippedOperations(history, filter.skipped, source, isJson, tokens, 'transactions');
     return history;
   }
   const transactions = finishTransactionsDraft(draft, {
@@ -96,7 +96,7 @@ export function readJepsenTransactions(
       ? ['no transaction writes 0, so reads of 0 are treated as reads of the initial value']
       : []),
   ]);
-  reportSkippedOperations(history, filter.skipped, source, tokens, 'transactions');
+  reportSkippedOperations(history, filter.skipped, source, isJson, tokens, 'transactions');
   return history;
 }
 

@@ -72,6 +72,6 @@ export function readTranslatedLog(source: LogSource, isJson: boolean, workload: 
     body: (row, text) => ({ ...(bodies.get(row) ?? displayedFields(ednMapToObject(text, isJson))) }),
   });
   setTransactions(history, { unsupported: 'the operations of this workload are not transactions' });
-  reportSkippedOperations(history, skipped, source, tokens, `${workload.name} operations`);
+  reportSkippedOperations(history, skipped, source, isJson, tokens, `${workload.name} operations`);
   return history;
 }

@@ -1,0 +1,29 @@
+import { runCheckers } from '../../../../../checkers/core/run-checkers.js';
+import { createLogSource } from '../../../../history/logs/source.js';
+import { qualifyImportedChecks } from '../../../../run/imported-checks.js';
+import { readJepsen } from './read.js';
+
+const call = (process: number, f: string, request: string, result = request, type = 'ok') => [
+  `{:process ${process}, :type :invoke, :f :${f}, :value ${request}}`,
+  `{:process ${process}, :type :${type}, :f :${f}, :value ${result}}`,
+];
+const APPEND = call(0, 'txn', '[[:append 1 1]]');
+const read = (list: string) => call(0, 'txn', '[[:r 1 nil]]', `[[:r 1 ${list}]]`);
+const other = (f: string, type = 'ok') => call(1, f, 'nil', '[]', type);
+
+test.each([
+  ['data that survives a :wipe', [other('wipe'), read('[1]')], 'unknown'],
+  ['data that a :wipe may have removed', [other('wipe'), read('[]')], 'unknown'],
+  ['data that survives a :wipe that timed out', [other('wipe', 'info'), read('[1]')], 'pass'],
+  ['data that a :wipe that timed out may have removed', [other('wipe', 'info'), read('[]')], 'unknown'],
+  ['a :wipe after the last read', [read('[1]'), other('wipe')], 'pass'],
+  ['a lost append before a :wipe', [read('[]'), other('wipe')], 'fail'],
+  ['a :sleep', [other('sleep'), read('[1]')], 'pass'],
+  ['a :scan whose result is not checked', [read('[1]'), other('scan')], 'unknown'],
+  ['a lost append beside a :scan', [other('scan'), read('[]')], 'fail'],
+])('a log of transactions with %s', (_, operations, verdict) => {
+  const text = [APPEND, ...operations].flat().join('\n');
+  const history = readJepsen(createLogSource(Buffer.from(text), 'log.edn'), false, { preloaded: false });
+  const checks = runCheckers(history, [{ name: 'serializability', options: { level: 'strict' }, named: true }]);
+  expect(qualifyImportedChecks(history, checks)[0].verdict).toBe(verdict);
+});
