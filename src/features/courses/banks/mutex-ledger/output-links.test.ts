@@ -29,6 +29,8 @@ describe.each<[string, Layout]>([
     ['passes if its links hold', '0ab', 'pass'],
     ['fails if one link is broken', '0ad', 'fail'],
     ['fails if no block refers to another', '000', 'fail'],
+    ['fails if each block refers to itself', 'abc', 'fail'],
+    ['fails if a block refers to the one before its predecessor', '0da', 'fail'],
     ['passes if its links are other hashes than the printed ones', '0de', 'pass'],
   ])('%s', (_title, prevs, verdict) => {
     expect(check(layout, prevs)).toBe(verdict);

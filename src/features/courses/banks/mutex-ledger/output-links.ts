@@ -1,7 +1,7 @@
 /**
  * Checks the links of a printed chain. Programs serialize blocks differently, so no hash is recomputed. A block's printed `hash` need
- * not even be what the next `prev` refers to: it may be a proof of work. So a link counts as broken only if another one holds, or if
- * all blocks have the same `prev`.
+ * not even be what the next `prev` refers to: it may be a proof of work. So a link counts as broken only if some `prev` is the printed
+ * hash of some block, or if all blocks have the same `prev`.
  */
 
 const LABELED_HASH =
@@ -50,7 +50,9 @@ function findBrokenLink({ prevs, hashes }: PrintedHashes, blockLines: readonly n
     }),
   );
   if (orders.some((links) => links.length > 0 && links.every(({ holds }) => holds))) return undefined;
-  const broken = orders.find((links) => links.some(({ holds }) => holds))?.find(({ holds }) => !holds);
+  const usesPrintedHashes = prevs.some((prev) => hashes.some((hash) => isSameHash(hash, prev)));
+  const links = orders.find((all) => all.some(({ holds }) => holds)) ?? (usesPrintedHashes ? orders[0] : []);
+  const broken = links.find(({ holds }) => !holds);
   if (broken !== undefined)
     return `the block on output line ${broken.line} has the previous hash ${broken.prev}, but the block before it has the hash ${broken.hash}`;
   return new Set(prevs).size === 1
