@@ -52,7 +52,7 @@ function writeSystem(fields: object = {}): void {
   write('system.yaml', JSON.stringify({ name: 'store', extends: 'g-set', adapter: './adapter.mjs', members }));
 }
 
-function scenarioWith(faults: object[], duration = '2s'): string[] {
+function scenarioWith(faults: object[], duration = '500ms'): string[] {
   const workload = { clients: 2, think: '20ms', duration };
   write('scenario.yaml', JSON.stringify({ system: './system.yaml', workload, limits: { timeout: '30s' }, faults }));
   return ['run', 'scenario.yaml'];
@@ -103,14 +103,14 @@ test('an exception in some requests is noted, without the secrets in it', async 
   const failing = "if (element % 2) throw new Error('bad ' + process.env.STORE_TOKEN); await get(url + element)";
   write('adapter.mjs', ADAPTER.replace('await get(url + element)', failing));
   writeSystem({ inheritEnv: ['STORE_TOKEN'] });
-  const { output } = await run(scenarioWith([]));
+  const { output } = await run(scenarioWith([], '2s'));
   expect(output).toMatch(/Note: without any fault, \d+ operations? ended with: bad <masked STORE_TOKEN>/);
 });
 
 test('a fault that is aimed at the leader needs an adapter that finds it', async () => {
   write('adapter.mjs', ADAPTER.replace('async open', 'recovered() {}, leader: (all) => all.member[0], async open'));
   writeSystem({ timeout: '1s' });
-  const { code, output } = await run(scenarioWith([{ at: '1s', for: '1s', pause: 'leader' }]));
+  const { code, output } = await run(scenarioWith([{ at: '100ms', for: '1s', pause: 'leader' }], '2s'));
   expect(output.replace(/\s+/g, ' ')).toMatch(/failed in "leader": .* \(adapter\.mjs:3\)/);
   expect(code).toBe(4);
 });

@@ -158,7 +158,7 @@ anywhere.each([
 anywhere('a search lists the probes that no run reached', async () => {
   const command = server("[report(kind='reached', name=n, hit=False) for n in 'ab']; report(kind='reached', name='a')");
   const { output } = await run({ command }, [], {
-    args: ['explore', 'scenario.yaml', '--nats', 'embedded', '--seeds', '1'],
+    args: ['explore', '--nats', 'embedded', '--seeds', '1'],
   });
   expect(output).toMatch(/reached a in 1 run never no run reached these probes: b\b/);
 });

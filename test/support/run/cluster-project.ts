@@ -1,7 +1,7 @@
-import { execFile } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { runCli } from '../cli/run-cli.js';
 
 export interface ClusterProject {
   members: object;
@@ -10,13 +10,14 @@ export interface ClusterProject {
   scenario: object;
   /** Executable files, by path. */
   files?: Record<string, string>;
+  /** The command and its flags. The scenario follows them. */
   args?: string[];
 }
 
 /** Runs the command line on a copy of testdata/members within `parent`. The output has no line breaks. */
-export function runClusterProject(
+export async function runClusterProject(
   parent: string,
-  { members, system, scenario, files, args = ['run', 'scenario.yaml'] }: ClusterProject,
+  { members, system, scenario, files, args = ['run'] }: ClusterProject,
 ): Promise<{ code: number; output: string; folder: string }> {
   const folder = mkdtempSync(join(parent, 'project-'));
   cpSync(join(PACKAGE_ROOT, 'test/contracts/testdata/members'), folder, { recursive: true });
@@ -33,17 +34,6 @@ export function runClusterProject(
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), text, { mode: 0o755 });
   }
-  return new Promise((resolve) =>
-    execFile(
-      process.execPath,
-      [join(PACKAGE_ROOT, 'dist/src/cli/main.js'), ...args],
-      { cwd: folder },
-      (error, out, err) =>
-        resolve({
-          code: error === null ? 0 : Number(error.code ?? -1),
-          output: (out + err).replace(/\s+/g, ' '),
-          folder,
-        }),
-    ),
-  );
+  const { code, out, err } = await runCli([...args, join(folder, 'scenario.yaml'), '--out', join(folder, 'runs')]);
+  return { code, output: (out + err).replace(/\s+/g, ' '), folder };
 }

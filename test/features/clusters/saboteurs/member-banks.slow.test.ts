@@ -5,11 +5,13 @@ import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
+import { skipConfirmations } from '../../../support/run/skip-confirmations.js';
 
 // The matrix for members that report events: a simulated program for each course bank, correct and sabotaged.
 
 const testNatively = testUnlessMissing(probeNativeLink());
 const parent = mkdtempSync(join(tmpdir(), 'member-banks-'));
+skipConfirmations();
 afterAll(() => rmSync(parent, { recursive: true, force: true }));
 
 const PROGRAMS = {

@@ -46,7 +46,7 @@ async function touchstone(node: string, ...args: string[]) {
 
 const ending = (code: number, text: RegExp | string) => ({ code, text: expect.stringMatching(text) });
 const threadedAt = (request: number) => `${PYTHON} ${join(TESTDATA, 'counter.py')} ${request}`;
-const SEARCH = ['explore', 'g-counter', '--generate', '--nodes', '1', '--first-seed', '1', '--jobs', '1'];
+const SEARCH = ['--first-seed', '1', '--seeds', '200', '--jobs', '1', '--fail-fast', '--shrink'];
 
 for (const flag of ['-fplt', '-Wl,-z,ibtplt'])
   testNatively(`only real instructions are found in a stripped file (${flag})`, async () => {
@@ -57,7 +57,7 @@ for (const flag of ['-fplt', '-Wl,-z,ibtplt'])
 
 testNatively('a lost update is shrunk to a stall at its source line', async () => {
   const program = compile('counter.c', '-g');
-  expect(await touchstone(`${program} race`, ...SEARCH, '--seeds', '200')).toEqual(
+  expect(await touchstone(`${program} race`, 'explore', writeScenario(), ...SEARCH)).toEqual(
     ending(1, /thread of n0 stall\w+ at counter\.c:\d+ in add/),
   );
   const [shrunk] = globSync('*.yaml', { cwd: out, absolute: true });
@@ -156,8 +156,16 @@ for (const [mistake, why] of [
 
 testNatively('a node uses its real NATS client, and its run repeats', async () => {
   const node = `node ${join(PACKAGE_ROOT, 'examples/mutex-ledger/javascript/node.mjs')}`;
+  const workload = { clients: 2, operations: 6 };
   const faults = [{ at: '0ms', for: '200ms', partition: { isolate: 'n1' } }];
-  const scenario = writeScenario({ system: 'mutex-ledger', nodes: { count: 2 }, simulator: 'native', seed: 1, faults });
+  const scenario = writeScenario({
+    system: 'mutex-ledger',
+    nodes: { count: 2 },
+    simulator: 'native',
+    seed: 1,
+    workload,
+    faults,
+  });
   for (const _ of [1, 2])
     expect(await touchstone(node, 'run', scenario, '--sim')).toEqual(ending(0, 'in native simulation'));
   const histories = globSync('*/history.jsonl', { cwd: out, absolute: true }).map((path) => readFileSync(path, 'utf8'));

@@ -1,6 +1,10 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { planGeneratedSource } from '../../../../bench/generated-source.js';
+import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
+import { scenarioOfSeed } from '../../../../src/features/search/explore/scenario-source.js';
+import { checkInSimulation } from '../../../../src/run/simulate-in-memory.js';
 import { runCli } from '../../../support/cli/run-cli.js';
 import {
   BUGGY_LOGS,
@@ -12,12 +16,14 @@ import {
 } from '../../../support/disk/stores.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
+import { skipConfirmations } from '../../../support/run/skip-confirmations.js';
 
 /** What the simulated disk does to members: it accuses no correct log, and exposes the textbook bugs. */
 
 const missing = probeNativeLink();
 const testNatively = testUnlessMissing(missing);
 const parent = mkdtempSync(join(tmpdir(), 'simulated-disks-'));
+skipConfirmations();
 afterAll(() => rmSync(parent, { recursive: true, force: true }));
 
 let logs: string | undefined;
@@ -122,8 +128,11 @@ for (const style of CORRECT_LOGS)
 
 for (const [style, bug] of Object.entries(BUGGY_LOGS))
   testNatively(`a search finds that ${bug}`, async () => {
-    const flags = ['--sim', '--no-shrink', '--first-seed', '1', '--seeds', '50', '--jobs', '1'];
-    expect(await touchstone('explore', systemOf(style), ...flags)).toMatch(/FAIL (set\/unexpected|protocol\/died)/);
+    const source = await planGeneratedSource(systemOf(style));
+    let rules: string[] = [];
+    for (let seed = 1; seed <= 50 && rules.length === 0; seed++)
+      rules = violatedRules(checkInSimulation(scenarioOfSeed(source, seed)).checks);
+    expect(rules.join()).toMatch(/set\/unexpected|protocol\/died/);
   });
 
 const lacksRaft = existsSync('/usr/include/raft/uv.h') ? undefined : 'libraft-dev is not installed';

@@ -1,12 +1,12 @@
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { findCacheRoot } from '../../../../src/support/user-cache.js';
 import { runCli } from '../../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
+import { skipConfirmations } from '../../../support/run/skip-confirmations.js';
 
 const testNatively = testUnlessMissing(probeNativeLink());
 const parent = mkdtempSync(join(tmpdir(), 'environment-'));
@@ -16,10 +16,8 @@ beforeEach(() => {
   for (const name of Object.keys(process.env)) if (!(name in original)) delete process.env[name];
   Object.assign(process.env, original);
 });
-afterAll(() => {
-  discardPooledProcesses();
-  rmSync(parent, { recursive: true, force: true });
-});
+skipConfirmations();
+afterAll(() => rmSync(parent, { recursive: true, force: true }));
 
 const SERVE = 'python3 -S {folder}/server.py {name} {host} {port.client} {others:{host}}';
 /** Any difference in the environment then shows in the history, whatever the schedule is. */

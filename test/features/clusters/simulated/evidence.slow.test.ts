@@ -5,6 +5,7 @@ import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
+import { skipConfirmations } from '../../../support/run/skip-confirmations.js';
 
 /** Whatever a member or its adapter shows must reach the verdict. */
 
@@ -12,6 +13,7 @@ const testNatively = testUnlessMissing(probeNativeLink());
 const TESTDATA = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata');
 const parent = mkdtempSync(join(tmpdir(), 'member-evidence-'));
 symlinkSync(join(PACKAGE_ROOT, 'node_modules'), join(parent, 'node_modules'));
+skipConfirmations();
 afterAll(() => rmSync(parent, { recursive: true, force: true }));
 
 interface Case {

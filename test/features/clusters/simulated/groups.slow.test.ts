@@ -27,15 +27,9 @@ async function expectPass(system: string, host: string, duration: string, faults
   expect(out + err).toMatch(/^PASS/);
 }
 
-const RUNS = [
-  ['system.yaml', 'nats'],
-  ['replicated.yaml', 'sim'],
-  ['replicated.yaml', 'nats'],
-] as const;
-
-for (const [system, host] of RUNS)
-  testGroups(`a service that connects only once waits for the servers of ${system} on the host ${host}`, () =>
-    expectPass(system, host, '2s', [
+for (const host of ['sim', 'nats'])
+  testGroups(`a service that connects only once waits for replicated servers on the host ${host}`, () =>
+    expectPass('replicated.yaml', host, '2s', [
       { at: '1500ms', for: '10ms', crash: 'n0' },
       { at: '1500ms', for: '100ms', crash: ['broker1', 'cache1', 'db1'] },
     ]),

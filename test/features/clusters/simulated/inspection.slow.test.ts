@@ -5,10 +5,12 @@ import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
+import { skipConfirmations } from '../../../support/run/skip-confirmations.js';
 
 const testNatively = testUnlessMissing(probeNativeLink());
 const TESTDATA = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata');
 const folder = mkdtempSync(join(tmpdir(), 'inspection-'));
+skipConfirmations();
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const system = join(folder, 'system.yaml');

@@ -2,7 +2,6 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { allowSnapshots, isRestored } from '../../../../src/features/simulators/native/snapshot-runs.js';
 import { digestRun } from '../../../../src/run/divergence.js';
 import { openScenario } from '../../../../src/run/open-scenario.js';
@@ -11,14 +10,13 @@ import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
 import { probeProgram, testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
+import { skipConfirmations } from '../../../support/run/skip-confirmations.js';
 
 const testNatively = testUnlessMissing(probeNativeLink());
 const TESTDATA = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata');
 const parent = mkdtempSync(join(tmpdir(), 'machine-'));
-afterAll(() => {
-  discardPooledProcesses();
-  rmSync(parent, { recursive: true, force: true });
-});
+skipConfirmations();
+afterAll(() => rmSync(parent, { recursive: true, force: true }));
 
 const withHabit = (habit: string) => ({ command: `python3 -S ${TESTDATA}/habits.py {host} {port.client} ${habit}` });
 const SERVE = `exec ${withHabit('none').command}`;

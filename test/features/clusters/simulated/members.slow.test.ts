@@ -1,21 +1,28 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { planGeneratedSource } from '../../../../bench/generated-source.js';
+import { scenarioOfSeed } from '../../../../src/features/search/explore/scenario-source.js';
 import { measureMemberProfile } from '../../../../src/features/search/generate/member-pilot.js';
 import { assumeMemberProfile } from '../../../../src/features/search/generate/profile.js';
 import { createPilotScenario } from '../../../../src/features/search/generate/setups.js';
+import { findNeededFaults } from '../../../../src/features/search/shrink/needed-faults.js';
+import { shrink } from '../../../../src/features/search/shrink/shrink.js';
 import { admitJobs } from '../../../../src/features/workers/job/admit-job.js';
 import { describeJob } from '../../../../src/features/workers/job/describe-job.js';
 import { openScenario } from '../../../../src/run/open-scenario.js';
 import { openSystemFile } from '../../../../src/run/open-system.js';
+import { checkInSimulation } from '../../../../src/run/simulate-in-memory.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
+import { skipConfirmations } from '../../../support/run/skip-confirmations.js';
 
 const testNatively = testUnlessMissing(probeNativeLink());
 const TESTDATA = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata');
 const parent = mkdtempSync(join(tmpdir(), 'simulated-members-'));
+skipConfirmations();
 afterAll(() => rmSync(parent, { recursive: true, force: true }));
 
 const SYNCING = { config: { flags: 'set sync' } };
@@ -142,17 +149,16 @@ testNatively("neither a history nor a job can change a member's command", async 
 });
 
 testNatively('a search generates a fault that only the simulator has', async () => {
-  const faults = ['--without-faults', 'all', '--with-faults', 'slow-sync', '--config', 'flags=set sync'];
-  const seeds = ['--first-seed', '2', '--seeds', '1', '--jobs', '1'];
-  const output = await touchstone('explore', writeProject({}).system, '--sim', ...faults, ...seeds);
-  expect(output).toMatch(/ 1 fault,.* 1 of 1 run passed/);
+  const flags = { withoutFaults: ['all'], withFaults: ['slow-sync'], config: ['flags=set sync'] };
+  const scenario = scenarioOfSeed(await planGeneratedSource(writeProject({}).system, flags), 2);
+  expect(scenario.faults.map(({ fault }) => fault)).toEqual(['slow-sync']);
+  expect(checkInSimulation(scenario).verdict.verdict).toBe('pass');
 });
 
 testNatively('a member that never syncs fails only with power loss', async () => {
-  const faults = ['--without-faults', 'all', '--with-faults', 'power-loss'];
-  const seeds = ['--first-seed', '2', '--seeds', '1', '--jobs', '1'];
-  const output = await touchstone('explore', writeProject({}).system, '--sim', ...faults, ...seeds);
-  expect(output).toMatch(/needs set\/lost fails only with power loss: 5 reruns passed without/);
+  const scenario = openScenario(writeProject(withFault({ 'power-loss': 'all' })).scenario);
+  const limits = { maxEventsPerRun: Infinity, isOutOfTime: () => false, createCheckBudget: () => undefined };
+  expect(await findNeededFaults(scenario, 'set/lost', limits)).toMatchObject([{ kind: 'power-loss', reruns: 5 }]);
 });
 
 testNatively('a pilot run that violates an invariant is reported in place of the seeds', async () => {
@@ -185,10 +191,10 @@ testNatively('a failure is shrunk to its evidence, with the actual time and targ
     { at: '10ms', for: '10ms', pause: 'n0' },
     { when: { disk: 'write', nth: 4, after: '20ms' }, for: '50ms', 'power-loss': 'sender' },
   ];
-  const flags = ['--sim', '--shrink', '--first-seed', '1', '--seeds', '1', '--jobs', '1'];
-  expect(await touchstone('explore', writeProject({ faults }).scenario, ...flags)).toMatch(
-    /to 1 operation and 1 fault .*\{at: \d+ms, for: \d+ms, power-loss: \[n0\]\}/,
-  );
+  expect(await shrink(openScenario(writeProject({ faults }).scenario), 'set/lost')).toMatchObject({
+    operations: 1,
+    document: { faults: [{ at: expect.stringMatching(/^\d+ms$/), for: expect.any(String), 'power-loss': ['n0'] }] },
+  });
 });
 
 testNatively("a violation of a member's invariant is shrunk, although it cites no operation", async () => {
@@ -196,10 +202,8 @@ testNatively("a violation of a member's invariant is shrunk, although it cites n
     { at: '10ms', for: '10ms', pause: 'n0' },
     { at: '150ms', for: '100ms', skew: { node: 'n0', by: '400d' } },
   ];
-  const flags = ['--sim', '--shrink', '--first-seed', '1', '--seeds', '1', '--jobs', '1'];
-  expect(await touchstone('explore', writeProject({ faults }).scenario, ...flags)).toMatch(
-    /invariants\/assert: from \d+ operations to 1 operation and 1 fault/,
-  );
+  const shrunk = await shrink(openScenario(writeProject({ faults }).scenario), 'invariants/assert');
+  expect(shrunk).toMatchObject({ operations: 1, faults: 1 });
 });
 
 testNatively('members reach each other by name, and a delay hits their packets', async () => {

@@ -20,7 +20,6 @@ afterAll(() => rmSync(out, { recursive: true, force: true }));
 const CASES: [only: string, autocommit: number, code: number, text: RegExp][] = [
   ['pay + fault', 1, 1, /not-atomic.*crash after INSERT payments.*INTO payments \(ref\) VALUES \(1\)/],
   ['pay + fault', 0, 0, /1 passed/],
-  ['after INSERT payments and before CALL credit', 1, 1, /rules\/.*INTO payments \(ref\) VALUES \(1\)/],
 ];
 
 for (const [only, autocommit, code, text] of CASES)

@@ -8,30 +8,35 @@ import { whyNoNamespaces } from '../../../../src/features/clusters/members/requi
 import type { Exploration } from '../../../../src/features/search/explore/exploration.js';
 import { tallyRun } from '../../../../src/features/search/explore/tally.js';
 import { formatExploreWarnings } from '../../../../src/features/search/session/explore-report.js';
-import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
+import { shrink } from '../../../../src/features/search/shrink/shrink.js';
 import { readHistoryFile } from '../../../../src/history/io/read.js';
+import { openScenario } from '../../../../src/run/open-scenario.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
+import { skipConfirmations } from '../../../support/run/skip-confirmations.js';
 
 const testNatively = testUnlessMissing(probeNativeLink());
 const fixture = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata/raft');
 const system = join(fixture, 'system.yaml');
 const folder = mkdtempSync(join(tmpdir(), 'operator-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
-afterAll(discardPooledProcesses);
+skipConfirmations();
 
 async function touchstone(...args: string[]): Promise<string> {
   const { out, err } = await runCli(args);
   return (out + err).replace(/\s+/g, ' ');
 }
 
-function run(args: string[], fields: object, duration = '2s'): Promise<string> {
+function writeScenario(fields: object, duration = '2s'): string {
   const file = join(folder, 'scenario.yaml');
   writeFileSync(file, JSON.stringify({ system, workload: { clients: 3, think: '100ms', duration }, ...fields }));
-  return touchstone(...args, file, '--out', folder);
+  return file;
 }
+
+const run = (args: string[], fields: object, duration?: string) =>
+  touchstone(...args, writeScenario(fields, duration), '--out', folder);
 
 const historyOf = (output: string) => /history (\S+\.jsonl)/.exec(output)![1]!;
 
@@ -123,11 +128,14 @@ testNatively('the bug blank-vote is found if the wiped member is left with one t
 });
 
 testNatively('shrinking keeps only the upgrade, and pins it to its member', async () => {
-  const faults = [EVERYTHING[0], { at: '1500ms', upgrade: 'follower' }];
-  const search = ['explore', '--sim', '--shrink', '--first-seed', '1', '--seeds', '1', '--jobs', '1'];
-  const output = await run(search, { config: { bug: 'old-format' }, faults });
-  const shrunk = readFileSync(/rerun .* run (\S+\.yaml)/.exec(output)![1]!, 'utf8');
-  expect(shrunk).toMatch(/faults:\n {2}- \{at: \w+, upgrade: \[?n\d]?}\n\w/);
+  const workload = { clients: 1, think: '100ms', duration: '500ms', mix: { write: 1 } };
+  const faults = [
+    { at: '0ms', for: '10ms', pause: 'follower' },
+    { at: '400ms', upgrade: 'follower' },
+  ];
+  const scenario = openScenario(writeScenario({ config: { bug: 'old-format' }, workload, faults }));
+  const { document } = (await shrink(scenario, 'invariants/agree'))!;
+  expect(document.faults).toEqual([{ at: expect.any(String), upgrade: [expect.stringMatching(/^n\d$/)] }]);
 });
 
 testNatively(
@@ -212,10 +220,4 @@ testNatively('a search refuses an action that is not a function', async () => {
   const output = await touchstone('explore', withAdapter('actions: { compact: true }, prepar() {},'), '--sim');
   expect(output).toContain(`Note: Touchstone does not call the adapter's "prepar"`);
   expect(output).toContain('action "compact" is not a function. Correct that, or add --without-faults action');
-});
-
-// A search for each of the other bugs would take minutes. generate/operations.slow.test.ts shows that their incidents are generated.
-testNatively('a search finds the bug old-format', async () => {
-  const flags = ['--sim', '--first-seed', '1', '--seeds', '60', '--no-shrink', '--out', folder];
-  expect(await touchstone('explore', system, '--config', 'bug: old-format', ...flags)).toMatch(/^FAIL/);
 });

@@ -49,27 +49,23 @@ function findLeaks({ folder, out, err }: Awaited<ReturnType<typeof execute>>): s
   );
 }
 
+// Each host gets one of the two verdicts, and one search has workers.
 describe.each([
-  ['in simulation', '--sim'],
-  ['in real time', '--nats embedded'],
-])('%s', (_, host) => {
+  { place: 'in simulation', host: '--sim', word: 'bug', verdict: 'fail', expected: 1, seeds: 2 },
+  { place: 'in real time', host: '--nats embedded', word: 'hello', verdict: 'pass', expected: 0, seeds: 1 },
+])('$place', ({ host, word, verdict, expected, seeds }) => {
   testNatively('variables that look like secrets change no verdict', async () => {
     const values = '1234 51234 true pass fail n1 verdict invariants offset'.split(' ');
     const env = {
       DATABASE_URL: 'postgres://postgres:postgres@localhost/test',
       ...Object.fromEntries(values.map((value, i) => [`DB${i}_PASSWORD`, value])),
     };
-    for (const [word, verdict, expected] of [
-      ['bug', 'fail', 1],
-      ['hello', 'pass', 0],
-    ] as const) {
-      const { code, out, folder } = await execute('run', saying(word), host, env);
-      const [{ history, checks }] = JSON.parse(out).runs;
-      expect(checks).toContainEqual(expect.objectContaining({ checker: 'invariants', verdict }));
-      expect(readFileSync(join(folder, 'a.xml'), 'utf8')).toContain(' name="invariants"');
-      const checked = await startCliProcess(['check', history, '--system', system], { env }).ended;
-      expect([code, checked.code]).toEqual([expected, expected]);
-    }
+    const { code, out, folder } = await execute('run', saying(word), host, env);
+    const [{ history, checks }] = JSON.parse(out).runs;
+    expect(checks).toContainEqual(expect.objectContaining({ checker: 'invariants', verdict }));
+    expect(readFileSync(join(folder, 'a.xml'), 'utf8')).toContain(' name="invariants"');
+    const checked = await startCliProcess(['check', history, '--system', system], { env }).ended;
+    expect([code, checked.code]).toEqual([expected, expected]);
   });
 
   testNatively("no log or report of a run has a member's secrets", async () => {
@@ -80,7 +76,7 @@ describe.each([
 
   testNatively('nor has a search', async () => {
     const keep = host === '--sim' ? ' --save-failures OUT/kept' : '';
-    const result = await execute('explore', saying('leak'), `${host} --seeds 2 --jobs 2${keep}`, PLANTED);
+    const result = await execute('explore', saying('leak'), `${host} --seeds ${seeds} --jobs ${seeds}${keep}`, PLANTED);
     expect([result.code, findLeaks(result)]).toEqual([1, []]);
   });
 

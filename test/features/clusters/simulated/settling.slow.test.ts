@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
 import { findMissingServer } from '../../../../src/features/clusters/members/requirements.js';
-import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { openSystemFile } from '../../../../src/run/open-system.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
+import { skipConfirmations } from '../../../support/run/skip-confirmations.js';
 
 const TESTDATA = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata/settling');
 const systemOf = (service: string) => join(TESTDATA, service, 'system.yaml');
@@ -18,7 +18,7 @@ const testService = testUnlessMissing(
 );
 
 const folder = mkdtempSync(join(tmpdir(), 'settling-'));
-afterAll(discardPooledProcesses);
+skipConfirmations();
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const run = async (file: string, flags = ['--sim']) =>

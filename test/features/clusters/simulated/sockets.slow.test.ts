@@ -1,13 +1,15 @@
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { findNeededFaults } from '../../../../src/features/search/shrink/needed-faults.js';
+import { findNativeLink } from '../../../../src/features/simulators/native/build.js';
 import { openScenario } from '../../../../src/run/open-scenario.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
+import { skipConfirmations } from '../../../support/run/skip-confirmations.js';
 
 const missing = probeNativeLink();
 const testNatively = testUnlessMissing(missing);
@@ -23,6 +25,7 @@ afterEach(() => {
   delete process.env.TOUCHSTONE_STEP_LIMIT;
   delete process.env.TOUCHSTONE_MEMORY_LIMIT;
 });
+skipConfirmations();
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 function writeSystem(habit: string, members: object = {}): string {
@@ -68,11 +71,11 @@ const CASES: [name: string, habit: string, scenario: object, expected: RegExp][]
 for (const [name, habit, fields, expected] of CASES)
   testNatively(name, async () => expect(await run(habit, fields)).toMatch(expected));
 
-const search = (system: string) =>
-  touchstone('explore', system, '--sim', '--first-seed', '1', '--seeds', '4', '--jobs', '1');
+const search = (system: string, seeds: number) =>
+  touchstone('explore', system, '--sim', '--first-seed', '1', '--seeds', `${seeds}`, '--jobs', '1');
 
 testNatively('a search finds a missing frame, and shrinks it to one request', async () => {
-  expect(await search(writeSystem('unframed'))).toMatch(
+  expect(await search(writeSystem('unframed'), 4)).toMatch(
     /to 1 operation and 1 fault.*fails only with split writes.*--without-faults split /,
   );
 });
@@ -93,7 +96,7 @@ testNatively('split writes are not tried for a failure that the search has found
 });
 
 testNatively('a search splits nothing on localhost', async () => {
-  expect(await search(writeSystem('unframed', { network: 'shared' }))).toMatch(
+  expect(await search(writeSystem('unframed', { network: 'shared' }), 1)).toMatch(
     /^AS EXPECTED.*split writes.*--with-faults \S*split/,
   );
 });
@@ -128,11 +131,14 @@ for (const [variable, value, unit] of [
     expect(await run('plain')).toContain(`${variable} is "${value}", but must be a positive number of ${unit}`);
   });
 
-// This compiles the link twice.
 testNatively('a run rebuilds a damaged cache', async () => {
   await run('plain', { steps: [ADD] });
   const cache = join(folder, 'cache/touchstone');
-  const env = { ...process.env, XDG_CACHE_HOME: join(folder, 'cache') };
+  // Compiling the link is slow, so this compiler copies each file from the user's cache.
+  const CC = join(folder, 'copying-cc');
+  const copyOutput = `while [ "$1" != -o ]; do shift; done; cp '${dirname(findNativeLink())}'/"$(basename "$2")" "$2"`;
+  writeFileSync(CC, `#!/bin/sh\n${copyOutput}\n`, { mode: 0o755 });
+  const env = { ...process.env, XDG_CACHE_HOME: join(folder, 'cache'), CC };
   const command = [join(PACKAGE_ROOT, 'dist/src/cli/main.js'), 'run', scenario, '--sim', '--out', join(folder, 'runs')];
   const runInNewProcess = () => execFileSync(process.execPath, command, { env, encoding: 'utf8', stdio: 'pipe' });
   runInNewProcess();

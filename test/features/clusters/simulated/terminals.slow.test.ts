@@ -6,6 +6,7 @@ import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
+import { skipConfirmations } from '../../../support/run/skip-confirmations.js';
 
 /** Programs that print and read at a prompt, and never flush. */
 
@@ -17,6 +18,7 @@ beforeAll(
   () => void (missing ?? execFileSync('cc', ['-o', join(parent, 'prompt'), join(TESTDATA, 'prompt.c')])),
   60_000,
 );
+skipConfirmations();
 afterAll(() => rmSync(parent, { recursive: true, force: true }));
 
 interface Project {

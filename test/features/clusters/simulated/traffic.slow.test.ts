@@ -7,7 +7,6 @@ import { readTraffic } from '../../../../src/app/reports/node-logs.js';
 import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
 import { openPcapFile } from '../../../../src/features/clusters/capture/pcap-file.js';
 import { findMissingServer } from '../../../../src/features/clusters/members/requirements.js';
-import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { readHistoryFile } from '../../../../src/history/io/read.js';
 import { openScenario } from '../../../../src/run/open-scenario.js';
 import { openSystemFile } from '../../../../src/run/open-system.js';
@@ -18,6 +17,7 @@ import { summarizeExchange } from '../../../support/decode-segments.js';
 import { probeProgram, testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
 import { createScriptedNetwork } from '../../../support/run/scripted-network.js';
+import { skipConfirmations } from '../../../support/run/skip-confirmations.js';
 
 const TESTDATA = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata/traffic');
 const system = join(TESTDATA, 'system.yaml');
@@ -27,7 +27,7 @@ const pcap = join(folder, 'run.pcapng');
 const notes = join(folder, 'notes.txt');
 writeFileSync(notes, 'not a capture');
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
-afterAll(discardPooledProcesses);
+skipConfirmations();
 
 const missingTshark = probeProgram('tshark', folder, 'tshark', '--version');
 const testService = testUnlessMissing(

@@ -1,19 +1,19 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
 import { MISSING_NATS_SERVER } from '../../../support/nats/jetstream.js';
+import { skipConfirmations } from '../../../support/run/skip-confirmations.js';
 
 /** A program is not accused for how it prints or waits, and its bug still fails. */
 
 const testNatively = testUnlessMissing(probeNativeLink());
 const parent = mkdtempSync(join(tmpdir(), 'untidy-programs-'));
 symlinkSync(join(PACKAGE_ROOT, 'node_modules'), join(parent, 'node_modules'));
-afterAll(discardPooledProcesses);
+skipConfirmations();
 afterAll(() => rmSync(parent, { recursive: true, force: true }));
 
 type Edit = [file: string, from: string, to: string];

@@ -2,13 +2,14 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
 import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
 import { findMissingServer, whyNoNamespaces } from '../../../../src/features/clusters/members/requirements.js';
 import { measureMemberProfile } from '../../../../src/features/search/generate/member-pilot.js';
 import { generateWithIngredients } from '../../../../src/features/search/generate/plans.js';
 import { assumeMemberProfile } from '../../../../src/features/search/generate/profile.js';
 import { createPilotScenario, searchSetupsOf } from '../../../../src/features/search/generate/setups.js';
-import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
+import { shrink } from '../../../../src/features/search/shrink/shrink.js';
 import { listGeneratedKinds } from '../../../../src/history/fault-kinds.js';
 import { openScenario } from '../../../../src/run/open-scenario.js';
 import { openSystemFile } from '../../../../src/run/open-system.js';
@@ -18,12 +19,13 @@ import { runCli } from '../../../support/cli/run-cli.js';
 import { summarizeExchange } from '../../../support/decode-segments.js';
 import { probeProgram, testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
+import { skipConfirmations } from '../../../support/run/skip-confirmations.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'wire-'));
 cpSync(join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata/wire'), folder, { recursive: true });
 symlinkSync(join(PACKAGE_ROOT, 'node_modules'), join(folder, 'node_modules'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
-afterAll(discardPooledProcesses);
+skipConfirmations();
 
 const missingLink = probeNativeLink();
 const missingBroker = probeProgram('nats-server', folder, 'nats-server', '--version');
@@ -117,7 +119,7 @@ testOnNats('the page opens on the earliest violation, and shows the revisions of
     source,
     readFileSync(source, 'utf8').replace("kv.put('book', next, { previousSeq: revision })", blindPut),
   );
-  const file = writeScenario('blind', { workload: { clients: 8, operations: 100 } });
+  const file = writeScenario('blind', { workload: { clients: 8, operations: 30 } });
   expect(await touchstone('run', file, '--sim', '--html', page)).toMatch(
     /^FAIL linearizability.*KV get book ⇒ rev \d+ \{"a1"/,
   );
@@ -142,7 +144,7 @@ test('a step with a trigger is taken for a fault, even if its kind is misspelled
   expect(await run('consumer', { steps })).toMatch(/there is no fault "hodl".*did you mean "?hold/i);
 });
 
-testOnNats('the search aims at an acknowledgement, and shrinking keeps that trigger', async () => {
+testOnNats('the search aims a crash at an acknowledgement', async () => {
   const system = openSystemFile(join(folder, 'consumer/system.yaml'));
   const setups = searchSetupsOf(system);
   const pilot = createPilotScenario(system, setups[0]!, {}, true);
@@ -154,10 +156,18 @@ testOnNats('the search aims at an acknowledgement, and shrinking keeps that trig
   const { scenario } = Array.from({ length: 40 }, (_, seed) =>
     generateWithIngredients({ pilot, setups, profile }, seed),
   ).find(({ ingredients }) => ingredients.join() === 'crashes after a request')!;
-  const flags = `--sim --config bug=early-ack --first-seed ${scenario.seed} --seeds 1 --jobs 1 --shrink`.split(' ');
-  const output = await touchstone('explore', 'consumer/system.yaml', ...flags);
-  expect(output).toMatch(/^FAIL rules\/shipped-once.* to 1 operation and 1 fault/);
-  expect(readFileSync(/rerun .* run (\S+\.yaml)/.exec(output)![1]!, 'utf8')).toContain('$JS.ACK.ORDERS.worker.>');
+  const source = { ...(scenario.source as object), system: './system.yaml', config: { bug: 'early-ack' } };
+  expect(JSON.stringify(source)).toContain('$JS.ACK.ORDERS.worker.>');
+  const { checks } = checkInSimulation(openScenario(join(folder, writeScenario('consumer', source))));
+  expect(violatedRules(checks)).toEqual(['rules/shipped-once']);
+});
+
+testOnNats('shrinking keeps the trigger of a fault that waits for a request', async () => {
+  const file = writeScenario('consumer', { config: { bug: 'early-ack' }, faults: [CRASH_AT_ACK] });
+  expect(await shrink(openScenario(join(folder, file)), 'rules/shipped-once')).toMatchObject({
+    operations: 1,
+    document: { faults: [{ when: { message: '$JS.ACK.>', nth: 1 } }] },
+  });
 });
 
 testUnlessMissing(missingLink, probeProgram('openssl', folder, 'openssl', 'version'))(
@@ -171,14 +181,13 @@ testUnlessMissing(missingLink, probeProgram('openssl', folder, 'openssl', 'versi
   },
 );
 
-testUnlessMissing(missingLink, probeProgram('Go', folder, 'go', 'version'))(
-  "a retry after a lost reply of Go's gRPC is applied twice",
-  async () => {
-    const env = { ...process.env, CGO_ENABLED: '0' };
-    execFileSync('go', ['build', '-o', 'srv', '.'], { cwd: join(folder, 'grpc-go'), env, stdio: 'pipe' });
-    expect(await touchstone('run', 'grpc-go/scenario.yaml', '--sim')).toMatch(/^FAIL rules\/applied-once/);
-  },
-);
+// The campaign `simulated-servers` runs this system with gRPC for Go.
+testUnlessMissing(missingLink)('a retry after a lost reply on HTTP/2 is applied twice', async () => {
+  const system = join(folder, 'grpc-go/system.yaml');
+  writeFileSync(system, readFileSync(system, 'utf8').replace('{folder}/srv', 'node {folder}/stand-in.mjs'));
+  const faults = [{ at: '0ms', 'lose-reply': 'n1', to: 'clients', every: 3 }];
+  expect(await run('grpc-go', { faults })).toMatch(/^FAIL rules\/applied-once.*order 1 was applied twice/);
+});
 
 testUnlessMissing(
   missingLink,

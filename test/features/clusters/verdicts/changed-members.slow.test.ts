@@ -1,3 +1,4 @@
+import { skipConfirmations } from '../../../support/run/skip-confirmations.js';
 import { testCluster } from '../../../support/verdicts/expect-result.js';
 import {
   CHANGES_BESIDES_FAULTS,
@@ -5,23 +6,39 @@ import {
   type IrrelevantChange,
   listUnfiredFaults,
 } from '../../../support/verdicts/irrelevant-changes.js';
-import { findChangedVerdict, MEMBER_SUBJECTS, runAndCheck } from '../../../support/verdicts/stable-verdicts.js';
+import { findChangedVerdict, runAndCheck } from '../../../support/verdicts/stable-verdicts.js';
 
-const GROUPS = {
-  'a fault of every kind that cannot fire': listUnfiredFaults('simulatedMembers'),
-  'another rule, check and title, and secrets': CHANGES_BESIDES_FAULTS,
-};
+skipConfirmations();
 
-for (const [label, changes] of Object.entries(GROUPS)) {
+/** Each group of changes gets subjects with different exit codes. The campaign `irrelevant-changes` tries all combinations. */
+const GROUPS = [
+  {
+    label: 'a fault of every kind that cannot fire',
+    changes: listUnfiredFaults('simulatedMembers'),
+    subjects: ['correct members', 'members without a lock'],
+  },
+  {
+    label: 'another rule, check and title, and secrets',
+    changes: CHANGES_BESIDES_FAULTS,
+    subjects: [
+      'a member that returns only errors',
+      'a member that prints rising offsets',
+      'a member that prints a false assertion',
+    ],
+  },
+];
+
+for (const { label, changes, subjects } of GROUPS) {
   const applyAll: IrrelevantChange = (project, random) =>
     Object.values(changes).reduce((changed, change) => change(changed, random), project);
-  for (const name of Object.keys(MEMBER_SUBJECTS))
+  for (const name of subjects)
     testCluster(`the verdict of ${name} stays the same with ${label}`, async () => {
       expect(await findChangedVerdict(name, applyAll, 1, runAndCheck)).toEqual([]);
     });
 }
 
-for (const name of ['correct members', 'members that issue the same IDs'])
-  testCluster(`after irrelevant changes, all entry points agree on ${name}`, async () => {
-    expect(await findChangedVerdict(name, combineChanges('simulatedMembers'), 1)).toEqual([]);
-  });
+testCluster('after irrelevant changes, all entry points agree on members that issue the same IDs', async () => {
+  expect(await findChangedVerdict('members that issue the same IDs', combineChanges('simulatedMembers'), 1)).toEqual(
+    [],
+  );
+});

@@ -1,3 +1,4 @@
+import { skipConfirmations } from '../../../support/run/skip-confirmations.js';
 import { expectVerdictCase, testCluster, type VerdictCase } from '../../../support/verdicts/expect-result.js';
 import { inProject, type Project, withBug, withScenario, withSystem } from '../../../support/verdicts/project.js';
 import {
@@ -6,6 +7,8 @@ import {
   LOCK_CLUSTER,
   withPrintedLines,
 } from '../../../support/verdicts/projects.js';
+
+skipConfirmations();
 
 const HEALTH: Project = {
   system: { ...ID_CLUSTER.system, checks: ['./health.mjs'], finalRead: 'status', limits: { patience: '10s' } },

@@ -3,7 +3,10 @@ import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 
 import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
+import { skipConfirmations } from '../../../support/run/skip-confirmations.js';
 import { runProject } from '../../../support/verdicts/project.js';
+
+skipConfirmations();
 
 const testNatively = testUnlessMissing(probeNativeLink());
 
