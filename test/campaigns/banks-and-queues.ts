@@ -8,6 +8,7 @@ const CASES = { bank: compareBankWithTwin, queue: compareQueueWithTwin };
 export const banksAndQueuesCampaign: Campaign = {
   description: 'the bank and queue searches agree with a brute-force search on tiny histories',
   seeds: 100_000,
+  shortCase: { name: 'bank', seeds: 200 },
   cases: () => Object.keys(CASES),
   runSeed: (name) => (seed) => {
     const { methods } = CASES[name as keyof typeof CASES](seed);

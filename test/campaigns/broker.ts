@@ -8,20 +8,31 @@ import { countMigrations } from './migration.js';
 import { requireAllPass } from './require-all-pass.js';
 import { inTempDir } from './temp-dir.js';
 
-const SECONDS = 60;
-/** The suffix of the case that also migrates accounts. It needs `nats-server`. */
-const MIGRATING = ' with migration on nats-server';
+interface BrokerCase {
+  system: string;
+  nodes: number;
+  seconds: number;
+  /** Whether accounts also migrate. Such a case runs on `nats-server`. */
+  migrates?: boolean;
+}
+
+const CASES: Record<string, BrokerCase> = {
+  'paxos-bank with three nodes': { system: 'paxos-bank', nodes: 3, seconds: 4 },
+  'paxos-bank': { system: 'paxos-bank', nodes: 9, seconds: 60 },
+  'shard-bank': { system: 'shard-bank', nodes: 9, seconds: 60 },
+  'paxos-bank with migration on nats-server': { system: 'paxos-bank', nodes: 9, seconds: 60, migrates: true },
+};
 
 /** Covers what simulation cannot: real processes that are killed and recover from their real files. */
 export const brokerCampaign: Campaign = {
-  description: `nine-process paxos-bank and shard-bank pass ${SECONDS} s of SIGKILLs and partitions on a broker, also while accounts migrate`,
+  description: 'paxos-bank and shard-bank pass SIGKILLs and partitions on a broker, also while accounts migrate',
   seeds: 1,
-  sampleSize: 1,
-  cases: () => ['paxos-bank', 'shard-bank', `paxos-bank${MIGRATING}`],
+  shortCase: { name: 'paxos-bank with three nodes', seeds: 1 },
+  cases: () => Object.keys(CASES),
   runSeed: (name) => (seed) => inTempDir((out) => run(name, seed, out)),
   findProblems(name, tally) {
     const { seconds = 0, SIGKILLs = 0 } = tally.counts ?? {};
-    const isTooMild = seconds < SECONDS * tally.runs || SIGKILLs < tally.runs;
+    const isTooMild = seconds < CASES[name].seconds * tally.runs || SIGKILLs < tally.runs;
     return [
       ...requireAllPass(name, tally),
       ...(tally.counts?.['committed migrations'] === 0 ? [`${name}: no migration committed`] : []),
@@ -35,18 +46,18 @@ export const brokerCampaign: Campaign = {
 };
 
 async function run(name: string, seed: number, out: string): Promise<SeedTally> {
-  const system = name.replace(MIGRATING, '');
-  const migrates = name !== system;
+  const { system, nodes, seconds, migrates } = CASES[name];
+  const groups = Array.from({ length: nodes / 3 }, (_, i) => i + 1);
   const scenario = {
-    scenario: 'a minute of kills and partitions',
+    scenario: 'kills and partitions',
     system,
     seed,
-    nodes: { count: 9 },
+    nodes: { count: nodes },
     config: { items: 90 },
-    // The think times alone add up to SECONDS per client, however fast the nodes are.
+    // The think times alone add up to `seconds` per client, however fast the nodes are.
     workload: {
       clients: 6,
-      operations: 6 * 10 * SECONDS,
+      operations: 6 * 10 * seconds,
       mix: migrates ? { transfer: 16, balance: 4, migrate: 1 } : { transfer: 4, balance: 1 },
       amount: [1, 6],
       route: 'any',
@@ -54,7 +65,7 @@ async function run(name: string, seed: number, out: string): Promise<SeedTally> 
     },
     faults: [
       { random: { rate: '1/s', of: { crash: 1, partition: 1 }, for: { uniform: ['200ms', '1500ms'] } } },
-      ...[1, 2, 3].map((n) => ({ at: `${15 * n}s`, for: '1s', crash: `leader of g${n}` })),
+      ...groups.map((n) => ({ at: `${(seconds / 4) * n}s`, for: '1s', crash: `leader of g${n}` })),
     ],
     limits: { start: '60s', settle: '60s' },
   };

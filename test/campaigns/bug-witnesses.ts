@@ -14,7 +14,7 @@ const WITNESSES = join(FINDING_FOLDER, 'witnesses');
 export const bugWitnessesCampaign: Campaign = {
   description: 'each witness in bench/finding fails with its bug and passes without it',
   seeds: 1,
-  sampleSize: 3,
+  shortCase: { name: 'flush/never-resends', seeds: 1 },
   cases: () =>
     readdirSync(WITNESSES).flatMap((protocol) =>
       readdirSync(join(WITNESSES, protocol)).map((file) => `${protocol}/${basename(file, '.yaml')}`),

@@ -9,11 +9,7 @@ export interface Campaign {
   /** Returns how many seeds one case gets, given the number for the campaign. By default every case gets them all. */
   seedsFor?(name: string, seeds: number): number;
   /** What runs among the tests, from seed 1. It must be cheap, and need only the programs of `.ci/install`. */
-  shortCase?: { name: string; seeds: number };
-  /** The minimum number of seeds per case, however small `--percent` is. */
-  minSeeds?: number;
-  /** If cases are slow, the most that `--percent` runs. The first seed chooses them. */
-  sampleSize?: number;
+  shortCase: { name: string; seeds: number };
   /** The number of worker processes unless `--jobs` is given. By default there is one per core. */
   defaultJobs?: number;
   /** Returns the names of the cases. */

@@ -31,8 +31,8 @@ export const crashPointsCampaign: Campaign = {
   description:
     'paxos-bank and shard-bank pass when a leader, follower or client crashes at any event or message in their specs',
   seeds: 100,
-  sampleSize: 8,
   seedsFor: (name, seeds) => (name.startsWith(MIGRATION) ? Math.ceil(seeds / MIGRATION_SEED_DIVISOR) : seeds),
+  shortCase: { name: 'paxos-bank message 2PC-ACK', seeds: 3 },
   cases: () => [
     ...['paxos-bank', 'shard-bank'].flatMap((system) => {
       const { events } = SYSTEMS[system]!.spec;

@@ -36,6 +36,7 @@ const UNSAFE = new Map([
 export const diskCampaign: Campaign = {
   description: `a missing sync loses data within ${MAX_SEEDS_TO_FIND} seeds, and a node that syncs first loses none in 100,000`,
   seeds: 100_000,
+  shortCase: { name: 'renames-without-file-sync', seeds: 200 },
   cases: () => [...SAFE.keys(), ...UNSAFE.keys()],
   runSeed: (name) => (seed) => {
     const summary = (SAFE.get(name) ?? UNSAFE.get(name)!)(seed);

@@ -20,11 +20,11 @@ const SEEDS_WITHOUT = 3;
 export const examplesCampaign: Campaign = {
   description: 'the Python and JavaScript examples pass every required reference scenario in simulation',
   seeds: SEEDS_WITH_RANDOM_FAULTS,
-  sampleSize: 12,
   seedsFor(name, seeds) {
     const hasRandomFaults = JSON.stringify(scenarioOf(name).source).includes('"random":');
     return hasRandomFaults ? seeds : Math.ceil((seeds * SEEDS_WITHOUT) / SEEDS_WITH_RANDOM_FAULTS);
   },
+  shortCase: { name: 'bank/javascript/reference-partitions', seeds: 1 },
   cases: () =>
     Object.keys(BANK_SYSTEMS).flatMap((system) => {
       const references = bundledScenarioFiles(system)

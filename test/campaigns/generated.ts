@@ -22,8 +22,7 @@ const sources = new Map<string, Promise<ScenarioSource>>();
 export const generatedCampaign: Campaign = {
   description: 'every reference implementation, and each correct node in bench/finding, passes generated scenarios',
   seeds: 2000,
-  minSeeds: 10,
-  sampleSize: 4,
+  shortCase: { name: 'flush on broadcast', seeds: 3 },
   cases: () => [
     ...Object.keys(SYSTEMS).filter((name) => SYSTEMS[name]!.program !== undefined),
     ...INDEPENDENT_NODES.keys(),

@@ -1,4 +1,3 @@
-import { createSeedTally, type SeedTally } from '../../src/features/search/explore/tally.js';
 import { combineChanges, listIrrelevantChanges } from '../support/verdicts/irrelevant-changes.js';
 import {
   findChangedVerdict,
@@ -8,12 +7,12 @@ import {
 } from '../support/verdicts/stable-verdicts.js';
 import type { Campaign } from './campaign.js';
 import { allMutantNames } from './mutant-catalog.js';
-import { requireAllPass } from './require-all-pass.js';
+import { requireAllPass, tallyProblems } from './require-all-pass.js';
 
 export const irrelevantChangesCampaign: Campaign = {
   description: 'irrelevant changes keep the verdict of nodes and members, and all entry points agree on it',
   seeds: 50,
-  sampleSize: 1,
+  shortCase: { name: 'a correct register', seeds: 1 },
   cases: () => Object.keys({ ...NODE_SUBJECTS, ...MEMBER_SUBJECTS }),
   runSeed(name) {
     const change = combineChanges(name in NODE_SUBJECTS ? 'simulatedNodes' : 'simulatedMembers');
@@ -25,7 +24,7 @@ export const irrelevantChangesCampaign: Campaign = {
 export const changedMutantsCampaign: Campaign = {
   description: 'every mutant is still caught after each irrelevant change to its scenario',
   seeds: 3,
-  sampleSize: 4,
+  shortCase: { name: 'snapshot-bank/credited-twice', seeds: 1 },
   cases: allMutantNames,
   runSeed: (name) => async (seed) => {
     const changes = Object.values(listIrrelevantChanges('simulatedNodes'));
@@ -36,8 +35,3 @@ export const changedMutantsCampaign: Campaign = {
   },
   findProblems: requireAllPass,
 };
-
-function tallyProblems(seed: number, runs: number, problems: readonly string[]): SeedTally {
-  const tally = { ...createSeedTally(), runs, pass: runs - problems.length };
-  return problems.length === 0 ? tally : { ...tally, firstNonPass: { seed, because: problems.join('\n') } };
-}

@@ -19,6 +19,7 @@ const BUGS = [
   'caspaxos/read-skips-accept',
   'caspaxos/retry-applies-again',
   'chain/gap-not-detected',
+  'flush/never-resends',
 ];
 
 /** Lines to put before a node's source. None of them touches its bug. */
@@ -35,7 +36,7 @@ const UNRELATED_EDITS = {
 export const keptFailuresCampaign: Campaign = {
   description: 'a kept failure still fails after an unrelated edit of its node, and passes once the bug is fixed',
   seeds: 1,
-  sampleSize: 1,
+  shortCase: { name: 'flush/never-resends', seeds: 1 },
   cases: () => BUGS,
   async runRange(name, seed) {
     const problems = await inTempDir((folder) => tryKeptFailure(name, folder));

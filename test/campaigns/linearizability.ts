@@ -57,8 +57,8 @@ const VALID_SUFFIX = '/valid';
 export const linearizabilityCampaign: Campaign = {
   description: 'linearizability verdicts agree with brute force on tiny logs, and longer valid logs are never refuted',
   seeds: 42_000,
-  minSeeds: 200,
   seedsFor: (name, seeds) => (name.endsWith(VALID_SUFFIX) ? Math.ceil(seeds / 50) : seeds),
+  shortCase: { name: 'queue', seeds: 200 },
   cases: () => Object.keys(MODEL_CASES).flatMap((name) => [name, name + VALID_SUFFIX]),
   runSeed: (name) => (seed) => runCase(MODEL_CASES[name.replace(VALID_SUFFIX, '')], name.endsWith(VALID_SUFFIX), seed),
   findProblems(name, { rules, runs, unknown, undecided, counts = {} }) {

@@ -16,7 +16,6 @@ const program = new Command('npm run campaign --')
   .argument('<name>', 'one of the campaigns below', resolveName)
   .option('--first-seed <n>', 'first seed (default: random)', parseIntegerOption)
   .option('--seeds <n>', 'number of seeds per case', parseIntegerOption)
-  .option('--percent <n>', 'run only this percentage of the seeds, as CI does', Number)
   .option('--only <text>', 'run only the cases whose name contains this text; implies --dry')
   .option('--jobs <n>', 'number of worker processes (default: one per core)', parseIntegerOption)
   .option('--sim', 'run the simulated variant of the campaign, NAME-sim')
@@ -28,7 +27,6 @@ await program.parseAsync();
 interface Options {
   firstSeed?: number;
   seeds?: number;
-  percent?: number;
   only?: string;
   jobs?: number;
   sim?: boolean;
@@ -40,13 +38,9 @@ async function run(given: string, options: Options): Promise<void> {
   if (!Object.hasOwn(CAMPAIGNS, name)) program.error(`campaign ${given} has no --sim variant`);
   const campaign = CAMPAIGNS[name]!;
   const firstSeed = options.firstSeed ?? randomInt(2 ** 31);
-  const scaledSeeds = Math.ceil((campaign.seeds * (options.percent ?? 100)) / 100);
-  const seeds = options.seeds ?? Math.max(scaledSeeds, campaign.minSeeds ?? 1);
-  const isPartial = (options.percent ?? 100) < 100;
-  const all = campaign.cases().filter((name) => name.includes(options.only ?? ''));
-  if (all.length === 0) program.error(`campaign ${name} has no case whose name contains "${options.only}"`);
-  const step = isPartial ? Math.ceil(all.length / (campaign.sampleSize ?? all.length)) : 1;
-  const cases = all.filter((_, i) => (i + 1) % step === firstSeed % step);
+  const seeds = options.seeds ?? campaign.seeds;
+  const cases = campaign.cases().filter((name) => name.includes(options.only ?? ''));
+  if (cases.length === 0) program.error(`campaign ${name} has no case whose name contains "${options.only}"`);
   const planned = cases.reduce((sum, one) => sum + (campaign.seedsFor?.(one, seeds) ?? seeds), 0);
   process.stderr.write(
     `${name}: ${campaign.description}\n${cases.length} cases, up to ${seeds} seeds each, starting at seed ${firstSeed}\n`,

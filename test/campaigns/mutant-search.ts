@@ -11,9 +11,7 @@ import { allMutantNames, expectedRulesOf, referenceScenariosFor, withMutantNodes
 export const mutantSearchCampaign: Campaign = {
   description: 'every mutant is found in the reference scenarios within 1,000 seeds',
   seeds: 1_000,
-  // Enough seeds to run each of a system's scenarios at least once.
-  minSeeds: 80,
-  sampleSize: 6,
+  shortCase: { name: 'snapshot-bank/credited-twice', seeds: 10 },
   cases: allMutantNames,
   scenario(name) {
     const scenarios = referenceScenariosFor(name).map((scenario) => withMutantNodes(scenario, name));

@@ -12,8 +12,7 @@ const WITHOUT_BUG = ' without the bug';
 export const mutantsCampaign: Campaign = {
   description: 'every mutant violates exactly its expected rules, and its scenario violates none without the bug',
   seeds: 100,
-  // The cases alternate between a mutant and its reference, so the sample must take every eleventh, not every twelfth.
-  sampleSize: 42,
+  shortCase: { name: 'snapshot-bank/credited-twice', seeds: 2 },
   cases: () => allMutantNames().flatMap((mutant) => [mutant, mutant + WITHOUT_BUG]),
   scenario(name) {
     const withBug = openMutantScenario(name.replace(WITHOUT_BUG, ''));

@@ -40,6 +40,7 @@ const CASES: Record<string, BankCase> = {
 export const openBanksCampaign: Campaign = {
   description: 'correct implementations of the system bank never fail under partitions, crashes and message loss',
   seeds: 500,
+  shortCase: { name: 'raft', seeds: 1 },
   cases: () => Object.keys(CASES),
   scenario(name) {
     const { program, consistency } = CASES[name]!;

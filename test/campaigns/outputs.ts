@@ -98,6 +98,7 @@ export const outputsCampaign: Campaign = {
   description:
     'simulated outputs are accepted, and altered ones are rejected exactly when no order of events produces them',
   seeds: 1000,
+  shortCase: { name: 'snapshots, money moved', seeds: 2 },
   cases: () => Object.keys(CASES),
   runSeed: (name) => (seed) => {
     const { system, input: inputOf, alter, isPossible } = CASES[name]!;

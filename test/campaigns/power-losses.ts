@@ -71,7 +71,7 @@ const systems = new Map<string, string>();
 export const powerLossesCampaign: Campaign = {
   description: 'correct logs and databases pass short runs with many power losses on the simulated disk',
   seeds: 50,
-  sampleSize: 1,
+  shortCase: { name: 'log rename', seeds: 1 },
   cases: () => Object.keys(SERVERS),
   runSeed: (name) => (seed) => {
     const { prepare, count, seconds, fields, faults } = SERVERS[name]!;

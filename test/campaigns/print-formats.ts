@@ -33,6 +33,7 @@ export function checkPrintFormat(name: string, index: number) {
 export const printFormatsCampaign: Campaign = {
   description: 'right outputs in many print formats pass or are unknown, and none passes with an impossible balance',
   seeds: 500,
+  shortCase: { name: 'CSV', seeds: 1 },
   cases: () => Object.keys(PRINT_FORMATS),
   runSeed: (name) => (seed) => {
     const { right, problem } = checkPrintFormat(name, seed);

@@ -26,6 +26,7 @@ export const registerSearchCampaign: Campaign = {
   description: 'the search for registers, locks and texts agrees with brute force, and refutes no valid history',
   seeds: 100_000,
   seedsFor: (name, seeds) => (name.startsWith('valid') ? Math.ceil(seeds / 10) : seeds),
+  shortCase: { name: 'tiny-register', seeds: 200 },
   cases: () => [...CASES.keys()],
   runSeed: (name) => (seed) => {
     const random = randomSequence(keyedRandom(seed, name, 'register-search'));

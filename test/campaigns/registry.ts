@@ -31,6 +31,7 @@ import { reshardPlannerCampaign } from './reshard-planner.js';
 import { saboteursCampaign } from './saboteurs.js';
 import { scenariosCampaign } from './scenarios.js';
 import { simulatedServersCampaign } from './simulated-servers.js';
+import { stacksCampaign } from './stacks/campaign.js';
 import { transactionsCampaign } from './transactions/campaign.js';
 
 /** All campaigns, keyed by the name given to `npm run campaign -- NAME`. */
@@ -69,5 +70,6 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   saboteurs: saboteursCampaign,
   scenarios: scenariosCampaign,
   'simulated-servers': simulatedServersCampaign,
+  stacks: stacksCampaign,
   transactions: transactionsCampaign,
 };

@@ -27,7 +27,7 @@ const MAX_ATTEMPTS = 8;
 export const replayCampaign: Campaign = {
   description: `${HISTORIES} failing histories, recorded on the embedded broker, replay to the same violations`,
   seeds: 1,
-  sampleSize: 3,
+  shortCase: { name: 'own-clock-queued 1', seeds: 1 },
   cases: () => Array.from({ length: HISTORIES }, (_, n) => `${MUTANTS[n % MUTANTS.length]} ${n + 1}`),
   scenario: (name) => (seed) => scenarioOf(name, seed),
   findProblems: () => [],

@@ -19,9 +19,8 @@ const CASES: Readonly<Record<string, { accounts: number; isLimited: boolean }>> 
 export const reshardPlannerCampaign: Campaign = {
   description: 'every resharding plan keeps its constraints, and 95% of those for up to 12 accounts are optimal',
   seeds: 10_000,
-  // A share means little in a small sample.
-  minSeeds: 500,
   seedsFor: (name, seeds) => (CASES[name].accounts > MAX_BRUTE_FORCE_ACCOUNTS ? Math.ceil(seeds / 20) : seeds),
+  shortCase: { name: 'tiny-with-limits', seeds: 20 },
   cases: () => Object.keys(CASES),
   runSeed: (name) => (seed) => {
     const { accounts, isLimited } = CASES[name];

@@ -17,10 +17,8 @@ const GENERATED = new Map<string, (seed: number) => Blueprint>([
 export const saboteursCampaign: Campaign = {
   description: 'built-in systems (at three time scales) and generated ones pass if correct, and fail if sabotaged',
   seeds: 50,
-  minSeeds: 8,
-  // CI gets its part from test/features/search/saboteurs.slow.test.ts and test/contracts/generated-systems.slow.test.ts.
-  sampleSize: 1,
   seedsFor: (name, seeds) => (CELLS.get(name)?.mustPass === false ? SEEDS_TO_FAIL : seeds),
+  shortCase: { name: 'echo node that truncates replies (timers x10)', seeds: 2 },
   cases: () => [...GENERATED.keys(), ...CELLS.keys()],
   runRange: async (name, first, count) =>
     CELLS.has(name) ? searchCell(CELLS.get(name)!, first, count) : await trySystems(GENERATED.get(name)!, first, count),

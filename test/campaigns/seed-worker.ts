@@ -1,9 +1,7 @@
 import '../../src/features/index.js';
-import { createSeedTally, mergeTally, type SeedTally } from '../../src/features/search/explore/tally.js';
-import { trySeeds } from '../../src/features/search/explore/try-seeds.js';
 import { serveTasks } from '../../src/run/worker-pool.js';
-import { tallyOfBatch } from './batch-tally.js';
 import { CAMPAIGNS } from './registry.js';
+import { runCampaignBatch } from './run-batch.js';
 
 /** A range of seeds for one case of a campaign. */
 export interface SeedBatch {
@@ -14,22 +12,7 @@ export interface SeedBatch {
 }
 
 // Child process: runs one batch of seeds at a time.
-serveTasks(async ({ campaign, name, first, count }: SeedBatch) => {
-  const { scenario, runSeed, runRange } = CAMPAIGNS[campaign]!;
-  if (runRange !== undefined) return { name, tally: await runRange(name, first, count) };
-  const tally =
-    runSeed === undefined
-      ? tallyOfBatch(trySeeds(scenario!(name), first, count))
-      : await runSeeds(runSeed(name), first, count);
-  return { name, tally };
-});
-
-async function runSeeds(
-  runSeed: (seed: number) => SeedTally | Promise<SeedTally>,
-  first: number,
-  count: number,
-): Promise<SeedTally> {
-  const tally = createSeedTally();
-  for (let seed = first; seed < first + count; seed++) mergeTally(tally, await runSeed(seed));
-  return tally;
-}
+serveTasks(async ({ campaign, name, first, count }: SeedBatch) => ({
+  name,
+  tally: await runCampaignBatch(CAMPAIGNS[campaign]!, name, first, count),
+}));

@@ -31,7 +31,6 @@ export const simulatedServersCampaign: Campaign = {
   seeds: 50,
   seedsFor: (name, seeds) => (SERVER_TRIALS.has(name) ? 1 : seeds),
   shortCase: { name: 'simulated: postgresql correct', seeds: 1 },
-  sampleSize: 1,
   cases: () => [...Object.keys(CORRECT_USES).map((name) => GENERATED + name), ...SERVER_TRIALS.keys()],
   runSeed: (name) => (seed) =>
     SERVER_TRIALS.has(name) ? runTrial(name, seed) : runGenerated(name.slice(GENERATED.length), seed),

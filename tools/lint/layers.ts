@@ -12,7 +12,7 @@ export const FEATURE_ORDER: readonly (readonly string[])[] = [
 ];
 
 /** Lists the features that this one may import. */
-export const listEarlierFeatures = (feature: string): string[] =>
+const listEarlierFeatures = (feature: string): string[] =>
   FEATURE_ORDER.slice(
     0,
     FEATURE_ORDER.findIndex((row) => row.includes(feature)),

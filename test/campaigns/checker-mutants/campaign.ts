@@ -22,9 +22,8 @@ const PROPERTIES = Object.keys(PROPERTY_FOLDERS);
 export const checkerMutantsCampaign: Campaign = {
   description: 'the tests notice small changes to the checkers of the six named properties',
   seeds: 60,
-  minSeeds: 60,
-  sampleSize: 2,
   defaultJobs: 1,
+  shortCase: { name: 'mutual-exclusion', seeds: 1 },
   cases: () => PROPERTIES,
   /** Each property gets its share of the sites. Rounding the running total keeps the sum exact. */
   seedsFor(name, seeds) {

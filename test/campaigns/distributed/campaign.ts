@@ -36,9 +36,8 @@ export const distributedCampaign: Campaign = {
   description:
     'explore --workers prints the document of one process while workers, a clustered server and the coordinator are killed',
   seeds: 20_000,
-  // With fewer seeds, a range takes less time than a fault.
-  minSeeds: 1000,
   seedsFor: (name, seeds) => (name === PLANTED_BUG ? Math.min(seeds, MAX_PLANTED_SEEDS) : seeds),
+  shortCase: { name: 'mutex-ledger/reference-contention', seeds: 300 },
   cases: () => [REFERENCE, PLANTED_BUG],
   runRange: (name, first, count) => inTempDir((folder) => runCase(name, first, count, folder)),
   findProblems: (name, { broken }) => Object.keys(broken).map((problem) => `${name}: ${problem}`),

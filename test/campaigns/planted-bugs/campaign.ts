@@ -18,7 +18,7 @@ import { type PlantedBugCase, readPlantedBugCases } from './tables.js';
 export const plantedBugsCampaign: Campaign = {
   description: 'each bug planted in a Python example fails its scenario of conform, and the correct example passes it',
   seeds: 3,
-  sampleSize: 5,
+  shortCase: { name: 'snapshot-bank/bug/collect-returns-live-balance in reference-money-in-flight', seeds: 1 },
   cases: () => [...readPlantedBugCases().keys()],
   runSeed: (name) => (seed) => inTempDir((out) => run(readPlantedBugCases().get(name)!, seed, out)),
   findProblems(name, tally) {
@@ -33,8 +33,7 @@ export const simulatedPlantedBugsCampaign: Campaign = {
   description: 'each planted bug fails its scenario of conform --sim and is shrunk, and the correct example passes',
   // The time limit decides how far a failure is shrunk.
   seeds: 5,
-  minSeeds: 5,
-  sampleSize: 4,
+  shortCase: { name: 'snapshot-bank/correct in reference-money-in-flight', seeds: 1 },
   cases: plantedBugsCampaign.cases,
   scenario: (name) => (seed) => scenarioOf(readPlantedBugCases().get(name)!, seed),
   findProblems(name, tally) {

@@ -9,6 +9,7 @@ import { findNatsServer } from '../../../src/nats/find-server.js';
 import { compiledEntry, PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { guardFolder, removeGuardedFolder } from '../../../src/support/process-groups.js';
 import { runCli } from '../../support/cli/run-cli.js';
+import { testUnlessMissing } from '../../support/external-programs.js';
 
 /** When a node, broker or runner misbehaves or dies, the CLI must exit, name the culprit and leave nothing behind. */
 
@@ -161,15 +162,15 @@ test.each(Object.entries(EXPECTED_RESULTS))('%s documents its exit code', (name,
   expect(documentedExitCode(`${name}.yaml`)).toBe(String(code));
 });
 
-/** If NATS_SERVER_BIN is set, as in CI, the broker-dependent cases also run on a real nats-server. */
-const BROKERS = process.env.NATS_SERVER_BIN === undefined ? ['embedded'] : ['embedded', 'server'];
+const MISSING_SERVER = findNatsServer() === undefined ? 'needs nats-server' : undefined;
+/** The broker-dependent cases also run on a real nats-server. */
+const BROKERS = MISSING_SERVER ? ['embedded'] : ['embedded', 'server'];
 
 const cases = Object.entries(EXPECTED_RESULTS).flatMap(([name, [code, pattern, where]]) => {
   const brokers = where === 'both' ? BROKERS : ['embedded'];
   return brokers.map((broker) => ({ name, code, pattern, broker }));
 });
 
-// The broker contract tests fail in CI if nats-server is missing, so these cases cannot be skipped there unnoticed.
 test.each(cases)('reports $name and cleans up, on broker $broker', async ({ name, code, pattern, broker }) => {
   const run = await runInProcess(join('scenarios/harness', `${name}.yaml`), '--nats', broker, '--verbose');
   expect([run.code, run.out]).toEqual([code, expect.stringMatching(pattern)]);
@@ -239,8 +240,7 @@ test.each(['SIGKILL', 'SIGINT'] as const)('%s ends a simulation and the processe
   expect(historyOf(run).ending).toBe(signal === 'SIGINT' ? 'sealed' : 'torn');
 });
 
-test('blames a killed broker and not the nodes', async () => {
-  if (findNatsServer() === undefined) return;
+testUnlessMissing(MISSING_SERVER)('blames a killed broker and not the nodes', async () => {
   const run = startLong('server');
   await waitForHistory(run, 100_000);
   const server = processesOf(run).find(({ command }) => /^\S*nats-server /.test(command))!;
