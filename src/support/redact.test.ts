@@ -57,6 +57,7 @@ test.each([
   ['node --token --verbose', []],
   [['node', '--token', 'holder'], []],
   [['node', '--password="hunter22"'], ['hunter22']],
+  [['node', "--password='tis a secret"], ["'tis a secret"]],
   [['node', '--token', 'correct horse'], ['correct horse']],
   [['node', '--token', '--password', 'hunter22'], ['hunter22']],
   [['node', '--password=blue whale&co'], ['blue whale&co']],

@@ -164,7 +164,7 @@ const SECRET_SWITCH = /--(?:password|token) +(?=--[a-z])/g;
 /** Without quotes, a password would end at a space or `&`. */
 function quotePassword(word: string, i: number, words: readonly string[]): string {
   const isValue = /^--(?:password|token)$/.test(words[i - 1] ?? '') && !/^--[a-z]/.test(word);
-  return isValue ? `"${word}"` : word.replace(/^(--(?:password|token)=)([^"'].*)/s, '$1"$2"');
+  return isValue ? `"${word}"` : word.replace(/^(--(?:password|token)=)(?!".*"$|'.*'$)(.+)/s, '$1"$2"');
 }
 
 /** A value in braces is a placeholder. */
