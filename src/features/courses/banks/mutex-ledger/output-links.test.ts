@@ -36,3 +36,8 @@ describe.each<[string, Layout]>([
     expect(check(layout, prevs)).toBe(verdict);
   });
 });
+
+test('the zeros of a shortened proof of work are no link to the first block', () => {
+  const proofs: Layout = (blocks) => oneLine(blocks.map(([transfer, prev]) => [transfer, prev, '0000...7f']));
+  expect(check(proofs, '0de')).toBe('pass');
+});

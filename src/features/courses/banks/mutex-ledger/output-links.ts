@@ -34,6 +34,11 @@ function isSameHash(one: string, other: string): boolean {
   return one.length > 1 && other.length > 1 && (one.startsWith(other) || other.startsWith(one));
 }
 
+/** Zeros may match by chance: they stand for no block, and also begin a shortened proof of work. */
+function refersTo(prev: string, hash: string): boolean {
+  return isSameHash(hash, prev) && ![prev, hash].some((one) => /^(0+|none|null|nil)$/.test(one));
+}
+
 /** Describes a broken link of the chain whose transfers are on `blockLines`, which count from 1. */
 export function describeBrokenLink(lines: readonly string[], blockLines: readonly number[]): string | undefined {
   if (blockLines.length < 2) return undefined;
@@ -50,8 +55,8 @@ function findBrokenLink({ prevs, hashes }: PrintedHashes, blockLines: readonly n
     }),
   );
   if (orders.some((links) => links.length > 0 && links.every(({ holds }) => holds))) return undefined;
-  const usesPrintedHashes = prevs.some((prev) => hashes.some((hash) => isSameHash(hash, prev)));
-  const links = orders.find((all) => all.some(({ holds }) => holds)) ?? (usesPrintedHashes ? orders[0] : []);
+  const usesPrintedHashes = prevs.some((prev) => hashes.some((hash) => refersTo(prev, hash)));
+  const links = usesPrintedHashes ? (orders.find((all) => all.some(({ holds }) => holds)) ?? orders[0]) : [];
   const broken = links.find(({ holds }) => !holds);
   if (broken !== undefined)
     return `the block on output line ${broken.line} has the previous hash ${broken.prev}, but the block before it has the hash ${broken.hash}`;
