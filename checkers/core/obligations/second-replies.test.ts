@@ -11,7 +11,7 @@ const CRASH = { v: 'run', k: 'crash', node: 'n3' };
 const OPEN_WRITE = { v: 'client', k: 'invoke', node: 'c2', body: '{"do":"put","at":"n1","value":2}' };
 
 /** n1 answers a request with 1, and `node` then answers it with `second`. */
-function listObligations(type: string, node: string, second: number, earlier: object[]) {
+function listObligations(type: string, node: string, second: number, earlier: object[], checks = CHECKS) {
   const toBody = (value: number) => JSON.stringify({ value, id: value });
   const reply = (from: string, value: number) =>
     ({ v: 'relay', k: 'send', node: from, to: 'c1', type: `${type}_ok`, inReplyTo: 1, body: toBody(value) }) as const;
@@ -29,7 +29,7 @@ function listObligations(type: string, node: string, second: number, earlier: ob
   const fields = { spec, nodes: ['n1', 'n2', 'n3'], clients: ['c1', 'c2'] };
   const history = historyFromEvents(fields, events as HandWrittenEvent[]);
   const header = { ...history.header, custom: {} } as Header;
-  return requireSingleResults({ history: { ...history, header }, checks: CHECKS } as unknown as RunFacts);
+  return requireSingleResults({ history: { ...history, header }, checks } as unknown as RunFacts);
 }
 
 test.each([
@@ -48,4 +48,13 @@ test.each([
   ['an update that a crash may have repeated', 'generate', [CRASH]],
 ])('a second reply to %s may differ', (_, type, earlier) => {
   expect(listObligations(type, 'n2', 2, earlier)).toEqual([]);
+});
+
+test('replicas may differ in a read that is not among the linearizable operations', () => {
+  const checks = [
+    { checker: 'linearizability', request: { name: 'linearizability', options: { model: 'mutex' } } },
+    { checker: 'counter', request: { name: 'counter', options: {} } },
+  ];
+  expect(listObligations('read', 'n2', 2, [], CHECKS)).toHaveLength(1);
+  expect(listObligations('read', 'n2', 2, [], checks)).toEqual([]);
 });

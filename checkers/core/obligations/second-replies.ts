@@ -57,7 +57,7 @@ function describeDifference(
   if (mayRunTwice && isUpdate) return undefined;
   // A transaction may only read.
   const mayBeRead = meaning === 'txn' || !isUpdate;
-  if (mayBeRead && mayBeNewer(history, checks, second)) return undefined;
+  if (mayBeRead && (!isLinearizable(checks, meaning) || mayBeNewer(history, second))) return undefined;
   const rename = operationMeaningOf(spec, name)?.rename;
   const bodies = [first, second].map(({ row }) => toCheckFields(history.body(row), rename));
   for (const field of checks.flatMap((check) => operationsReadBy(check.request).get(meaning)?.returns ?? [])) {
@@ -70,9 +70,13 @@ function describeDifference(
   return undefined;
 }
 
-/** A linearizable store has a newer value only if an update was in progress. Any other may apply an old update late. */
-function mayBeNewer(history: History, checks: readonly CheckResult[], { operation, row }: ObservedReply): boolean {
-  if (!checks.some(({ checker }) => checker === 'linearizability')) return true;
+/** Any other read may come from a replica that applies an old update late. */
+function isLinearizable(checks: readonly CheckResult[], meaning: string): boolean {
+  return checks.some(({ checker, request }) => checker === 'linearizability' && operationsReadBy(request).has(meaning));
+}
+
+/** A linearizable store has a newer value only if an update was in progress. */
+function mayBeNewer(history: History, { operation, row }: ObservedReply): boolean {
   const { invoke, end, ending, args } = clientOperationsOf(history);
   const mayOverlap = (i: number) =>
     invoke[i] < row && (ending[i] === ENDED_INFO || end[i] < 0 || end[i] > invoke[operation]);
