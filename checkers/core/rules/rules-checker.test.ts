@@ -140,6 +140,9 @@ test.each<[string, Always, boolean]>([
   ['asserts in a helper', ({ args }) => args.id && verify(args.id), true],
   ['uses console.assert', ({ start }) => console.assert(start > 0), true],
   ['fails only on a bad value', ({ args }) => (args.id === 9 ? assert.fail() : undefined), true],
+  ['forbids a reply', ({ result }) => (result.ids?.[0] === 'none' ? assert(false, 'forbidden') : undefined), true],
+  ['forbids an optional field', ({ args, result }) => (args.id && result.error ? assert.fail() : undefined), true],
+  ['guards against a bad number', ({ args, result }) => (result.ids?.[0] < 0 ? assert(args.credit) : undefined), true],
   ['uses the global expect', ({ start }) => expect(start).toBeGreaterThan(0), true],
   ['tests an absent field', ({ args, result }) => (args.id && result.id < 0 ? assert.fail() : undefined), false],
 ])('knows whether a rule that %s was tested', (_, rule, isTested) => {
