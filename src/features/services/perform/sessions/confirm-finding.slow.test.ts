@@ -89,6 +89,10 @@ test('a failure of another check may be a reaction to a restore, so it needs fre
 test('if a finding on shared members does not repeat, the whole scenario decides on members of its own', async () => {
   expect(await confirm({ ...runFakeService(LOST_UPDATE, RACE), isExcerpt: true }, ATOMIC)).toEqual({
     verdict: expect.stringMatching(/^pass; .*on members that other scenarios had used, but not on new ones/),
-    reruns: [expect.objectContaining({ first: 'at once' }), trialsOf(RACE)],
+    reruns: [
+      expect.objectContaining({ first: 'at once' }),
+      trialsOf(RACE),
+      expect.objectContaining({ first: 'at once' }),
+    ],
   });
 });
