@@ -63,7 +63,7 @@ export function reportSkippedOperations(
       const fail = `the operation ${name} on line ${lineNumberAt(source, first)} was skipped, and it may have written`;
       setRuledOutVerdicts(history, { fail });
     }
-    if (STATE_READ_NAME.test(name) || (isReadName(name) && succeeded.has(f))) {
+    if (STATE_READ_NAME.test(name) || (succeeded.has(f) && !IDLE_NAME.test(name))) {
       const pass = `the operation ${name} on line ${lineNumberAt(source, first)} was skipped, so its result was not checked. Rename it, or remove it from the log`;
       setRuledOutVerdicts(history, { pass });
     }
