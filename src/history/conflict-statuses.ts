@@ -27,6 +27,14 @@ export function hasConflictStatus(reply: Fields = {}): boolean {
   return CONFLICT_STATUSES.includes(readHttpStatus(reply)) && reply.result !== 'refused';
 }
 
+/** These statuses ask the client to try again. */
+const RETRY_STATUSES = [408, 423, 425, 429];
+
+/** Whether a status rejects the request itself, so that no client sends it again. */
+export function isRejectionStatus(status: number): boolean {
+  return status >= 400 && status < 500 && !RETRY_STATUSES.includes(status);
+}
+
 export type ConflictReading = 'conflict' | 'conflict or full' | 'maybe regular';
 
 const MONEY_UPDATES = ['transfer', 'withdraw', 'deposit', 'post'];

@@ -116,6 +116,8 @@ export interface TrialRequest {
   reply: unknown;
   /** The indices of its invocation and its completion. */
   events: [number, number];
+  /** Set if it got a refusal that no client retries, and `reply` has no status that shows this. */
+  isRejected?: true;
   /** Set if it is only ever sent after the reply to the first request, from which it may take an argument. */
   follows?: true;
   /**

@@ -1,3 +1,4 @@
+import { isRejectionStatus } from '../../../history/conflict-statuses.js';
 import type { TrialEvent, TrialRequest } from '../../../history/trial-events.js';
 import { groupByKey } from '../../../support/collections.js';
 import { isRaceTrial, listTestedRequests } from '../model/trials.js';
@@ -94,17 +95,8 @@ export function mayNeedRetry(trial: TrialEvent, serial: SerialRuns): boolean {
   });
 }
 
-/** These statuses ask the client to try again. */
-const RETRY_STATUSES = [408, 423, 425, 429];
-
-function isFinalRefusal({ outcome, reply }: TrialRequest): boolean {
-  const { status } = Object(reply);
-  return (
-    (outcome === 'refused' || outcome === 'not-found') &&
-    status >= 400 &&
-    status < 500 &&
-    !RETRY_STATUSES.includes(status)
-  );
+function isFinalRefusal({ outcome, reply, isRejected }: TrialRequest): boolean {
+  return isRejected ?? ((outcome === 'refused' || outcome === 'not-found') && isRejectionStatus(Object(reply).status));
 }
 
 /** Returns a text for each net change of a row, and for each of a cell. */

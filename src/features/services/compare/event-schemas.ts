@@ -30,7 +30,11 @@ export function trialEventSchemas(length: number) {
       reply: {},
       events: listOf(eventIndex, { minItems: 2, maxItems: 2 }),
     },
-    { follows: { type: 'boolean' }, overtakes: closedRecord({ id: COUNT, step: TEXT }, { lostClaim }) },
+    {
+      isRejected: { const: true },
+      follows: { type: 'boolean' },
+      overtakes: closedRecord({ id: COUNT, step: TEXT }, { lostClaim }),
+    },
   );
   const change = closedRecord(
     { name: TEXT, kind: TEXT, added: rows, removed: rows },

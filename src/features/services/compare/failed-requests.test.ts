@@ -10,6 +10,8 @@ import {
   sleep,
 } from '../../../../test/support/fake-service/program.js';
 import { compareFakeService, createFakeScenario } from '../../../../test/support/fake-service/run-fake.js';
+import { minimalHeader } from '../../../history/io/hand-written.js';
+import { toTrialRequest } from '../perform/trial/trial-ports.js';
 
 // Requests that fail, hang or are rejected, each with a bug and with a correct twin.
 
@@ -80,10 +82,13 @@ describe('in a serial run', () => {
   });
 });
 
-test.each([
+test.each<[object | number, string]>([
   [503, 'pass'],
+  [429, 'pass'],
   [400, 'fail'],
-])('a request that a fault leaves half done, and that gets %d, has the verdict %s', (status, verdict) => {
+  [{ status: undefined, ok: false }, 'fail'],
+  [{ status: undefined, result: 'refused' }, 'fail'],
+])('a request that a fault leaves half done, and that gets %j, has the verdict %s', (reply, verdict) => {
   const service: FakeService = {
     *pay() {
       try {
@@ -91,11 +96,25 @@ test.each([
         yield* setIfAbsent('credited', 5);
         return 200;
       } catch {
-        return status;
+        return reply as FakeReply;
       }
     },
   };
   expect(compareFakeService(service, FAULTS).verdict).toBe(verdict);
+});
+
+test.each([
+  [{ code: 22 }, true],
+  [{ code: 14, status: 409 }, true],
+  [{ code: 14, status: 429 }, undefined],
+  [{ code: 11 }, undefined],
+  [{ code: 30 }, undefined],
+  [{ code: 13 }, undefined],
+  [{ code: 22, text: 'not the leader' }, undefined],
+])('the error %j is a rejection: %s', (reply, isRejected) => {
+  const completion = { kind: 'fail', result: {}, reply, why: 'failed', invoke: 0, row: 1 };
+  const run = { system: { spec: minimalHeader().spec } };
+  expect(toTrialRequest(0, 'pay', completion as never, run as never).isRejected).toBe(isRejected);
 });
 
 test.each([

@@ -96,7 +96,7 @@ export const JUDGMENTS = {
     hides: 'A duplicate whose consumer does not run',
   },
   'needs-retry': {
-    rule: 'After a fault or a timeout, a request may stay half done if sending it again completes it. Its client must not have got a rejection, such as 400 or 409',
+    rule: 'After a fault or a timeout, a request may stay half done if sending it again completes it. Its client must not have got a rejection, such as 400, 409 or `ok: false`',
     spares: 'Idempotent writes without a transaction',
     hides: 'A client that never retries',
     note: 'a fault or a timeout left a request half done, and only sending it again completed it',

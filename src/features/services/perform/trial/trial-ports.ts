@@ -1,4 +1,7 @@
-import { classifyReply } from '../../../../../checkers/analysis/classify-reply.js';
+import { classifyReply, type ReplyClass } from '../../../../../checkers/analysis/classify-reply.js';
+import { isRejectionStatus } from '../../../../history/conflict-statuses.js';
+import { ERROR_CODES } from '../../../../history/error-codes.js';
+import { readHttpStatus } from '../../../../history/error-table.js';
 import { unwrapResult } from '../../../../history/references.js';
 import type { TrialRequest } from '../../../../history/trial-events.js';
 import type { OperationCompletion } from '../../../../run/clients/session.js';
@@ -85,5 +88,21 @@ export function toTrialRequest(
   const value = unwrapResult(result);
   // A string as the reply means the text of an error, so a result that is a string is wrapped.
   const reply = kind !== 'ok' ? why : typeof value === 'string' ? { value } : value;
-  return { id, operation, outcome: outcomes[classified.class], reply, events: [invoke, row] };
+  const isRejected = isRejection(classified, fields) && !isRejectionStatus(Object(reply).status);
+  return {
+    id,
+    operation,
+    outcome: outcomes[classified.class],
+    reply,
+    events: [invoke, row],
+    ...(isRejected && { isRejected }),
+  };
+}
+
+/** A client retries a refusal only if it says that the node was unavailable, or that another request was in the way. */
+function isRejection({ class: replyClass, cause }: ReplyClass, fields: Record<string, unknown>): boolean {
+  if (replyClass !== 'refused') return false;
+  const status = readHttpStatus(fields) ?? 0;
+  if (status >= 300) return isRejectionStatus(status);
+  return cause !== 'unavailable' && fields.code !== ERROR_CODES.txnConflict.code;
 }
