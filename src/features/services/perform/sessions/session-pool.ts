@@ -80,6 +80,19 @@ export function allowTestedSnapshots(scenario: Scenario, host: MemberSessionOpti
   return host.kind === 'sim' ? allowSnapshots(scenario, 'dated', { onlyTested: true }) : undefined;
 }
 
+const failPreview = (incomplete: string): ComparisonPreview => ({ paths: [], incomplete });
+
+async function previewOnSession(session: Session, scenarios: readonly Scenario[], options: MemberSessionOptions) {
+  try {
+    const preview = await session.perform((shared) => shared.preview(scenarios), options);
+    const { broken, silent } = session.stopped();
+    return preview ?? failPreview(broken ?? silent ?? 'the members stopped');
+  } catch (error) {
+    if (error instanceof UnusableMembersError) return failPreview(error.message);
+    throw error;
+  }
+}
+
 export function createSessionPool() {
   const free: Session[] = [];
   /** The sessions that have served a scenario, each with the key of its members. */
@@ -187,21 +200,12 @@ export function createSessionPool() {
 
     /** Returns what the comparison will leave out in these scenarios. It uses the members that are running, and then stops them. */
     async preview(scenarios: readonly Scenario[], options: MemberSessionOptions): Promise<ComparisonPreview> {
-      const fail = (incomplete: string) => ({ paths: [], incomplete });
-      if (!scenarios.some(hasSavedStore)) return fail('without a saved store, each serial run needs fresh members');
+      if (!scenarios.some(hasSavedStore))
+        return failPreview('without a saved store, each serial run needs fresh members');
       const shareable = scenarios.filter(canShareMembers);
       const session = free.at(-1);
-      if (session === undefined || shareable.length === 0) return fail('the serial runs need fresh members');
-      try {
-        const preview = await session.perform((shared) => shared.preview(shareable), options);
-        const { broken, silent } = session.stopped();
-        return preview ?? fail(broken ?? silent ?? 'the members stopped');
-      } catch (error) {
-        if (error instanceof UnusableMembersError) return fail(error.message);
-        throw error;
-      } finally {
-        await close();
-      }
+      if (session === undefined || shareable.length === 0) return failPreview('the serial runs need fresh members');
+      return previewOnSession(session, shareable, options).finally(close);
     },
 
     /** Repeats the first traces on new members, only at the first call. Returns both histories, or undefined if there were no traces. */
