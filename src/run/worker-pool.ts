@@ -228,8 +228,12 @@ export async function runWorkerPool<Task extends object, TaskResult, Interim = T
   function startWorker(): ChildProcess {
     const child = takeSpareWorker(kind) ?? withAllCores(() => forkWorker(options));
     children.add(child);
-    child.on('exit', () => children.delete(child));
+    child.on('exit', forgetWorker);
     return child;
+  }
+
+  function forgetWorker(this: ChildProcess): void {
+    children.delete(this);
   }
 
   async function takeTask(): Promise<Task | undefined> {
@@ -270,7 +274,7 @@ export async function runWorkerPool<Task extends object, TaskResult, Interim = T
     if (child === undefined) return;
     const isSpare = spareScopes > 0 && !options.isRealTime && !options.isPrivate && !isStopped();
     if (!isSpare || !children.delete(child)) return dismiss(child);
-    spares.set(child, kind);
+    spares.set(child.off('exit', forgetWorker), kind);
   }
 
   function interrupt(): void {
