@@ -98,6 +98,8 @@ test('a failure shows the state after its last event, bounded and masked', async
     '--seeds',
     '1',
     '--shrink',
+    '--jobs',
+    '1',
     '--node',
     node,
     '--out',

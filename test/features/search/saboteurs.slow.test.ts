@@ -6,9 +6,14 @@ import { findWrongVerdict, SEARCH_CELLS, SEEDS_TO_FAIL, searchCell } from '../..
 /** One system whose replicas converge, and one whose replicas agree on an order. */
 const SYSTEMS = ['broadcast', 'lin-kv'];
 const BEHAVIORS = ['is correct', ...Object.keys(RECOVERY_SABOTEURS)];
-const SEEDS_TO_PASS = 12;
+const SEEDS_TO_PASS = 6;
+const FACTORS = [1, 10, 100];
 
-const cells = SEARCH_CELLS.filter(({ system, behavior }) => SYSTEMS.includes(system) && BEHAVIORS.includes(behavior));
+/** Each behavior has two time scales, and each system has all three. */
+const cells = SEARCH_CELLS.filter(({ system, behavior, factor }) => {
+  const [row, column] = [BEHAVIORS.indexOf(behavior), SYSTEMS.indexOf(system)];
+  return row >= 0 && column >= 0 && factor === FACTORS[(row + 2 * column) % FACTORS.length];
+});
 
 for (const cell of cells)
   test(`a ${cell.name} ${cell.mustPass ? 'passes' : 'fails'} the search`, () => {

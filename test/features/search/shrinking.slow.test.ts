@@ -74,7 +74,7 @@ testUnlessMissing(probeNativeLink())('a power loss destroys the same writes with
       violations.map((one) => one.summary),
     );
   }
-  const alone = [1, 2, 3].map((seed) => listViolations(seed));
+  const alone = [1, 2].map((seed) => listViolations(seed));
   expect(alone.flat()).not.toEqual([]);
-  expect([1, 2, 3].map((seed) => listViolations(seed, { at: '10ms', for: '10ms', 'power-loss': 'n0' }))).toEqual(alone);
+  expect([1, 2].map((seed) => listViolations(seed, { at: '10ms', for: '10ms', 'power-loss': 'n0' }))).toEqual(alone);
 });

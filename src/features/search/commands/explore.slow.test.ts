@@ -2,6 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCli } from '../../../../test/support/cli/run-cli.js';
+import { useSharedWorkers } from '../../../../test/support/shared-workers.js';
 import { EXIT } from '../../../app/exit-code.js';
 import { mutexLedger } from '../../../banks/mutex-ledger/system.js';
 import { createProgressTicker } from '../../../cli/progress/ticker.js';
@@ -9,6 +10,7 @@ import type { NodeProgram } from '../../../hosts/node-api/program.js';
 import { openScenario } from '../../../run/open-scenario.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 
+useSharedWorkers();
 const scenario = (name: string): string => join(PACKAGE_ROOT, 'scenarios/mutex-ledger', `${name}.yaml`);
 const folders: string[] = [];
 const newFolder = (): string => {
@@ -224,7 +226,7 @@ test.each([
 });
 
 test('accepts the name of one bundled scenario, but not a folder of several', async () => {
-  const args = ['--seeds', '2', '--first-seed', '1', '--out', newFolder()];
+  const args = ['--seeds', '2', '--first-seed', '1', '--jobs', '1', '--out', newFolder()];
   expect((await runCli(['explore', 'mutex-ledger/reference-who-comes-first', ...args])).code).toBe(EXIT.asExpected);
   expect(await runCli(['explore', join(PACKAGE_ROOT, 'scenarios', 'mutex-ledger'), ...args])).toMatchObject({
     code: EXIT.badInput,

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { useSharedWorkers } from '../../../../test/support/shared-workers.js';
 import { openScenario } from '../../../run/open-scenario.js';
 import { withSeed } from '../../../scenario/overrides.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
@@ -7,6 +8,7 @@ import { explore } from './explore.js';
 import { mergeTally } from './tally.js';
 import { trySeeds } from './try-seeds.js';
 
+useSharedWorkers();
 const file = (name: string) => join(PACKAGE_ROOT, 'scenarios/mutex-ledger', `${name}.yaml`);
 
 test('parallel workers produce the same tally as a single process', async () => {

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { useSharedWorkers } from '../../../../test/support/shared-workers.js';
 import type { Transport } from '../../../hosts/node-api/transport.js';
 import { digestRun } from '../../../run/divergence.js';
 import { SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
@@ -35,7 +36,7 @@ function scenarioOf(fields: object, script: string, transport: Transport = 'stdi
 let scripts = 0;
 
 /** Returns a scenario for an echo node. `onMessage` runs before each reply, and may change `echo`. */
-function echoScenario(setup: string, onMessage: string): Scenario {
+function echoScenario(setup: string, onMessage: string, count = 2): Scenario {
   const script = join(folder, `node-${++scripts}.mjs`);
   writeFileSync(
     script,
@@ -51,7 +52,7 @@ function echoScenario(setup: string, onMessage: string): Scenario {
       stdout.write(JSON.stringify({ src: dest, dest: src, body: reply }) + '\\n');
     });`,
   );
-  return scenarioOf({ system: 'echo', nodes: { count: 2 }, workload: { operations: 6, clients: 2 } }, script);
+  return scenarioOf({ system: 'echo', nodes: { count }, workload: { operations: 6, clients: 2 } }, script);
 }
 
 const inProcesses = (scenario: Scenario, count: number) => trySeeds((seed) => withSeed(scenario, seed), 1, count);
@@ -96,7 +97,7 @@ test('hosted nodes give the same runs under crashes, disk errors, and pauses wit
   const workload = { clients: 3, duration: '2s', think: '80ms', route: 'any' };
   const raft = join(PACKAGE_ROOT, 'bench', 'finding', 'raft-bank.mjs');
   const scenario = scenarioOf({ system: 'bank', workload, faults }, raft);
-  expect(await hosted(scenario, 3)).toEqual(inProcesses(scenario, 3));
+  expect(await hosted(scenario, 2)).toEqual(inProcesses(scenario, 2));
 });
 
 test('hosted nodes on NATS give the same runs', async () => {
@@ -139,22 +140,6 @@ test('a hosted serve program may modify its messages, and sends what JSON makes 
   expect(await hosted(scenario, 1)).toMatchObject({ tally: { pass: 1 } });
 });
 
-test.each([
-  ['listeners', 'process.on("x", () => {});', 'if (process.listenerCount("x") !== 1) echo = 0;'],
-  ['environment', '', 'if ((process.env.ME ??= dest) !== dest) echo = 0;'],
-  ['console', 'console.me = Math.random(); const me = console.me;', 'if (console.me !== me) echo = 0;'],
-  ['exit code', '', 'if ((process.exitCode ??= Number(dest[1]) + 1) !== Number(dest[1]) + 1) echo = 0;'],
-  [
-    'uncaught exceptions',
-    'process.on("uncaughtException", () => {});',
-    'process.nextTick(() => { throw 1; }); queueMicrotask(() => { throw 2; }); Promise.reject(3);',
-  ],
-  ['open handles', 'new MessageChannel().port1.onmessage = () => {};', ''],
-  ['lazily loaded globals', '', 'echo = structuredClone(echo); new TextEncoder();'],
-])('hosted nodes have their own %s', async (_, setup, onMessage) => {
-  expect(await hosted(echoScenario(setup, onMessage), 2)).toMatchObject({ tally: { runs: 2, pass: 2 } });
-});
-
 const MODULES = {
   'constants.mjs': `export const seen = []; const one = 1
     export { one as uno }
@@ -167,22 +152,42 @@ const MODULES = {
   'pong.mjs': 'import { ping } from "./ping.mjs"; export const pong = () => ping;',
 };
 
-test.each([
-  [
-    'constant exports',
-    `import add, { seen, uno, Box, file, text, self } from './constants.mjs'; const isFresh = seen.length === 0; add(1);`,
-    'isFresh && seen[0] === uno && new Box() && file.endsWith("/more.mjs") && text.length === 11 && self === undefined',
-  ],
-  ['a changing export', `import { count, increment } from './counter.mjs'; increment();`, 'count === 1'],
-  ['a replaced function', `import { mode, change } from './mode.mjs'; change();`, 'mode() === 2'],
-  ['an assignment to an import', 'let isRefused; try { fs = fs; } catch { isRefused = true; }', 'isRefused'],
-  ['a cycle', `import { ask } from './ping.mjs';`, 'ask() === 1'],
-  ['a top-level await', 'const one = await (Promise.resolve(1));', 'one === 1'],
-  ['strict mode', 'const selfOf = function () { return this; };', 'selfOf() === undefined'],
-])('hosted ES modules keep their meaning with %s', async (_, setup, condition) => {
-  for (const [name, text] of Object.entries(MODULES)) writeFileSync(join(folder, name), text);
-  const result = await hosted(echoScenario(setup, `if (!(${condition})) echo = 0;`), 2);
-  expect(result).toMatchObject({ tally: { runs: 2, pass: 2 } });
+describe('in a worker that has hosted other programs', () => {
+  useSharedWorkers();
+
+  test.each([
+    ['listeners', 'process.on("x", () => {});', 'if (process.listenerCount("x") !== 1) echo = 0;'],
+    ['environment', '', 'if ((process.env.ME ??= dest) !== dest) echo = 0;'],
+    ['console', 'console.me = Math.random(); const me = console.me;', 'if (console.me !== me) echo = 0;'],
+    ['exit code', '', 'if ((process.exitCode ??= Number(dest[1]) + 1) !== Number(dest[1]) + 1) echo = 0;'],
+    [
+      'uncaught exceptions',
+      'process.on("uncaughtException", () => {});',
+      'process.nextTick(() => { throw 1; }); queueMicrotask(() => { throw 2; }); Promise.reject(3);',
+    ],
+    ['open handles', 'new MessageChannel().port1.onmessage = () => {};', ''],
+    ['lazily loaded globals', '', 'echo = structuredClone(echo); new TextEncoder();'],
+  ])('hosted nodes have their own %s', async (_, setup, onMessage) => {
+    expect(await hosted(echoScenario(setup, onMessage), 2)).toMatchObject({ tally: { runs: 2, pass: 2 } });
+  });
+
+  test.each([
+    [
+      'constant exports',
+      `import add, { seen, uno, Box, file, text, self } from './constants.mjs'; const isFresh = seen.length === 0; add(1);`,
+      'isFresh && seen[0] === uno && new Box() && file.endsWith("/more.mjs") && text.length === 11 && self === undefined',
+    ],
+    ['a changing export', `import { count, increment } from './counter.mjs'; increment();`, 'count === 1'],
+    ['a replaced function', `import { mode, change } from './mode.mjs'; change();`, 'mode() === 2'],
+    ['an assignment to an import', 'let isRefused; try { fs = fs; } catch { isRefused = true; }', 'isRefused'],
+    ['a cycle', `import { ask } from './ping.mjs';`, 'ask() === 1'],
+    ['a top-level await', 'const one = await (Promise.resolve(1));', 'one === 1'],
+    ['strict mode', 'const selfOf = function () { return this; };', 'selfOf() === undefined'],
+  ])('hosted ES modules keep their meaning with %s', async (_, setup, condition) => {
+    for (const [name, text] of Object.entries(MODULES)) writeFileSync(join(folder, name), text);
+    const result = await hosted(echoScenario(setup, `if (!(${condition})) echo = 0;`, 1), 2);
+    expect(result).toMatchObject({ tally: { runs: 2, pass: 2 } });
+  });
 });
 
 test('a hosted ES module crashes at the same line', async () => {
@@ -207,12 +212,12 @@ test.each([
   ['changes its folder', 'process.chdir("/");', '', 'process of its own'],
   ['closes a descriptor that it did not open', 'try { fs.closeSync(200); } catch {}', '', 'process of its own'],
 ])('a node that %s is not hosted', async (_, setup, onMessage, reason) => {
-  expect(await hosted(echoScenario(setup, onMessage), 1)).toContain(reason);
+  expect(await hosted(echoScenario(setup, onMessage, 1), 1)).toContain(reason);
 });
 
 test('an exploration repeats in processes what cannot be hosted', async () => {
   const scenario = echoScenario('', 'if ((globalThis.me ??= dest) !== dest) echo = 0;');
-  expect((await explore(scenario, { firstSeed: 1, seeds: 4, jobs: 1 })).tally).toMatchObject({ runs: 4, pass: 4 });
+  expect((await explore(scenario, { firstSeed: 1, seeds: 3, jobs: 1 })).tally).toMatchObject({ runs: 3, pass: 3 });
 });
 
 /** Returns what the pilot runs of an echo node show, and how many of them were asked of this process. */

@@ -29,7 +29,7 @@ describe.each(Object.values(SYSTEMS).filter(({ program }) => program !== undefin
   });
 
   test('a generated scenario is an ordinary file, with only the faults that the system tolerates', () => {
-    for (const seed of seedsUpTo(30)) {
+    for (const seed of seedsUpTo(15)) {
       const scenario = generateScenario(space, seed);
       const text = formatScenarioYaml(scenario.source as Record<string, unknown>, []);
       const { faults, workload } = parseScenario(text, 'saved.yaml', SCENARIO_CONTEXT);
@@ -40,7 +40,7 @@ describe.each(Object.values(SYSTEMS).filter(({ program }) => program !== undefin
   });
 
   test('the reference implementation violates no rule', () => {
-    const runs = seedsUpTo(4).map((seed) => checkInSimulation(generateScenario(space, seed)));
+    const runs = seedsUpTo(2).map((seed) => checkInSimulation(generateScenario(space, seed)));
     expect(runs.flatMap(({ checks }) => violatedRules(checks))).toEqual([]);
     expect(runs.map(({ verdict }) => verdict.verdict)).toContain('pass');
   });

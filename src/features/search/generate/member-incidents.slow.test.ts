@@ -82,8 +82,10 @@ test('busy members get the shortest of the long outages', () => {
 });
 
 test('a program that tolerates neither crashes nor loss gets no incident', () => {
-  const names = generate(1, {}, { crash: false, loss: false, restart: false }).map(({ name }) => name);
-  expect(names.join()).not.toMatch(/a long|short outages|restarts|dropped connections/);
+  const listIncidents = (faults: FaultChoice) =>
+    generate(1, {}, faults).filter(({ name }) => /a long|short outages|restarts|dropped connections/.test(name));
+  expect(listIncidents({})).not.toEqual([]);
+  expect(listIncidents({ crash: false, loss: false, restart: false })).toEqual([]);
 });
 
 test.each<[boolean, string, Partial<FaultContext>]>([

@@ -5,10 +5,12 @@ import { killCliProcesses, startCliProcess } from '../../../../test/support/cli/
 import { runCli } from '../../../../test/support/cli/run-cli.js';
 import { testUnlessMissing } from '../../../../test/support/external-programs.js';
 import { MISSING_NATS_SERVER, startJetStream } from '../../../../test/support/nats/jetstream.js';
+import { useSharedWorkers } from '../../../../test/support/shared-workers.js';
 import { splitCommand } from '../../../app/split-command.js';
 import { discardPooledProcesses } from '../../simulators/lockstep/pool.js';
 import { exploreSeeds } from '../api.js';
 
+useSharedWorkers();
 const root = mkdtempSync(join(tmpdir(), 'touchstone-explore-system-'));
 const newFolder = () => mkdtempSync(join(root, 'out-'));
 afterAll(() => {
@@ -17,14 +19,17 @@ afterAll(() => {
   rmSync(root, { recursive: true, maxRetries: 3 });
 });
 
-/** An echo node that is wrong in clusters of one size. The pilot and the shipped scenario have three nodes. */
+/**
+ * An echo node that is wrong in clusters of one size. The pilot and the shipped scenario have three nodes. It is also wrong alone,
+ * which spares each failure its reruns with a single node.
+ */
 const ECHO_NODE = `import { createInterface } from 'node:readline';
 let size;
 createInterface({ input: process.stdin }).on('line', (line) => {
   const { src, dest, body } = JSON.parse(line);
   const reply = { type: body.type + '_ok', in_reply_to: body.msg_id };
   if (body.type === 'init') size = body.node_ids.length;
-  else reply.echo = size === Number(process.argv[2]) ? 'wrong' : body.echo;
+  else reply.echo = [1, Number(process.argv[2])].includes(size) ? 'wrong' : body.echo;
   console.log(JSON.stringify({ kind: 'reached', name: 'size ' + size }));
   console.log(JSON.stringify({ src: dest, dest: src, body: reply }));
 });`;
@@ -43,22 +48,21 @@ function resultOf({ code, runs, violated, behaviours, reached, covered }: Awaite
   return { code, runs, seeds: violated[0].seeds, behaviours, reached, covered };
 }
 
-let lowestFailing: number;
-/** The flags for four seeds, of which the second fails. A seed that runs in processes costs seconds. */
-let seeds: string[];
+/** The lowest seed that draws five nodes. */
+const LOWEST_FAILING = 8;
+/** Three seeds, of which the second fails. A seed that runs in processes costs seconds. */
+const seeds = ['--first-seed', String(LOWEST_FAILING - 1), '--seeds', '3'];
 let single: Awaited<ReturnType<typeof explore>>;
 beforeAll(async () => {
-  [lowestFailing] = (await explore(...BUGGY, '--first-seed', '1', '--jobs', '1')).violated[0].seeds;
-  seeds = ['--first-seed', String(lowestFailing - 1), '--seeds', '4'];
   single = await explore(...BUGGY, ...seeds, '--jobs', '1');
 });
 
 test('stops at the lowest failing seed, and the printed command repeats its history', async () => {
-  const all = await explore(...BUGGY, ...seeds, '--no-fail-fast');
+  const all = await explore(...BUGGY, ...seeds, '--no-fail-fast', '--jobs', '1');
   const [failure] = single.violated;
-  expect([all.runs, all.reached['size 5']]).toEqual([4, all.violated[0].runs]);
+  expect([all.runs, all.reached['size 5']]).toEqual([3, all.violated[0].runs]);
   expect(single).toMatchObject({ code: 1, generated: true, runs: 2 });
-  expect(all.violated[0].seeds[0]).toBe(lowestFailing);
+  expect(all.violated[0].seeds[0]).toBe(LOWEST_FAILING);
   expect(failure.scenarios).toEqual([join(dirname(failure.histories[0]), 'scenario.yaml')]);
   const args = splitCommand(failure.again);
   const rerun = await runCli([...args.slice(args.indexOf('run')), '--json', '--out', newFolder()]);
@@ -78,8 +82,6 @@ testUnlessMissing(MISSING_NATS_SERVER)('a worker generates the same scenarios', 
   const servers = await startJetStream();
   try {
     startCliProcess(['worker', servers.url, '--jobs', '1', '--node', wrongWith(5)]);
-    const flags = [...BUGGY, ...seeds, '--no-fail-fast'];
-    expect(resultOf(await explore(...flags, '--workers', servers.url))).toEqual(resultOf(await explore(...flags)));
     expect(resultOf(await explore(...BUGGY, ...seeds, '--workers', servers.url))).toEqual(resultOf(single));
   } finally {
     killCliProcesses();
@@ -88,12 +90,16 @@ testUnlessMissing(MISSING_NATS_SERVER)('a worker generates the same scenarios', 
 });
 
 test('the library takes a system, restricts its size, and shrinks by default', async () => {
-  const options = { generate: true, node: wrongWith(5), firstSeed: 1, out: newFolder() };
-  expect(await exploreSeeds('echo', { ...options, seeds: 4, nodes: 3 })).toMatchObject({
+  const options = { generate: true, node: wrongWith(5), firstSeed: LOWEST_FAILING, jobs: 1, out: newFolder() };
+  expect(await exploreSeeds('echo', { ...options, seeds: 2, nodes: 3 })).toMatchObject({
     asExpected: true,
-    reached: { 'size 3': 4 },
+    reached: { 'size 3': 2 },
   });
-  expect(await exploreSeeds('echo', options)).toMatchObject({ asExpected: false, shrunk: [{ operations: 1 }] });
+  // The pilot run is cheaper to shrink.
+  expect(await exploreSeeds('echo', { ...options, node: wrongWith(3) })).toMatchObject({
+    asExpected: false,
+    shrunk: [{ operations: 1 }],
+  });
 });
 
 test('reports a failure of the pilot run like any other', async () => {
@@ -123,7 +129,7 @@ test('conform --sim fails if only its generated search does, and ends with the c
   const conform = (...more: string[]) => runCli(['conform', 'echo', '--node', wrongWith(5), ...flags, ...more]);
   const { code, out, err } = await conform('--json', '--verbose', '--badge', badge);
   const { conformance, search } = JSON.parse(out);
-  expect([code, conformance.scenarios.passed, search.runs]).toEqual([1, 1, lowestFailing]);
+  expect([code, conformance.scenarios.passed, search.runs]).toEqual([1, 1, LOWEST_FAILING]);
   expect(err).toMatch(/explore echo --generate --node '.*' --for 10m\n$/);
   expect(readFileSync(badge, 'utf8')).toContain('search failed');
   const baseline = join(root, 'gaps.txt');

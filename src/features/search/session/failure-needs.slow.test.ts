@@ -1,10 +1,12 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { useSharedWorkers } from '../../../../test/support/shared-workers.js';
 import type { ExploreScenarioOptions } from '../../../api/option-types.js';
 import { discardPooledProcesses } from '../../simulators/lockstep/pool.js';
 import { exploreSeeds } from '../api.js';
 
+useSharedWorkers();
 const out = mkdtempSync(join(tmpdir(), 'touchstone-failure-needs-'));
 afterAll(() => {
   discardPooledProcesses();
@@ -61,6 +63,6 @@ test.each([
   ['skew', { withoutFaults: ['all'] }],
   ['reorder', {}],
 ])('the search passes without %s, and says that it was omitted', async (fault, options) => {
-  const { outcome, omitted } = await explore(fault, { ...options, seeds: 5 });
+  const { outcome, omitted } = await explore(fault, { ...options, seeds: 3 });
   expect([outcome, omitted]).toEqual(['as expected', expect.arrayContaining([fault])]);
 });

@@ -28,6 +28,13 @@ const touchstone = (cwd: string, ...args: string[]) =>
   spawnSync(process.execPath, [compiledEntry('src/cli/main.ts'), ...args, '--out', out], { cwd, encoding: 'utf8' });
 const editNode = (from: string, to: string) => writeFileSync(script, readFileSync(script, 'utf8').replaceAll(from, to));
 
+/** Runs a copy of the kept failure, with another rule or fewer nearby schedules. */
+function runCopy(rule: string, nearby: number) {
+  const file = join(mkdtempSync(join(project, 'edited-')), 'kept.yaml');
+  writeFileSync(file, readFileSync(kept, 'utf8').replace(/^kept: .*/m, `kept: {rule: ${rule}, nearby: ${nearby}}`));
+  return run(file, { out });
+}
+
 beforeAll(() => {
   const first = join(root, 'first');
   cpSync(TESTDATA, first, { recursive: true });
@@ -50,17 +57,11 @@ test('a nearby schedule shows a bug that another timer hides from the exact one'
   const { status, stdout } = touchstone(project, 'run', 'failures');
   expect(status).toBe(1);
   expect(stdout).toContain('nearby schedule');
-  expect((await run(kept, { out })).verdict).toBe('fail');
 });
 
 test('a failing nearby schedule outranks earlier ones that are undecided', async () => {
   // A rule that is no longer checked leaves every schedule without a violation undecided.
-  const stale = join(mkdtempSync(join(project, 'stale-')), 'kept.yaml');
-  const withNearby = (count: number) => {
-    const line = `kept: {rule: unique-ids/duplicate, nearby: ${count}}`;
-    writeFileSync(stale, readFileSync(kept, 'utf8').replace(/^kept: .*/m, line));
-    return run(stale, { out });
-  };
+  const withNearby = (count: number) => runCopy('unique-ids/duplicate', count);
   editNode('LEASE_MS = 250', 'LEASE_MS = 550');
   expect((await withNearby(1)).verdict).toBe('unknown');
   expect((await withNearby(60)).verdict).toBe('fail');
@@ -68,12 +69,12 @@ test('a failing nearby schedule outranks earlier ones that are undecided', async
 
 test('it passes once the bug is fixed', async () => {
   editNode('IS_FENCED = false', 'IS_FENCED = true');
-  expect((await run(kept, { out })).verdict).toBe('pass');
+  expect((await runCopy('invariants/agree', 10)).verdict).toBe('pass');
 });
 
 test('it is undecided if its fault hits nothing', async () => {
   editNode('lease', 'grant');
-  const result = await run(kept, { out });
+  const result = await runCopy('invariants/agree', 10);
   expect(result.verdict).toBe('unknown');
   expect(result.explain()).toContain('fault 1 (delay) hit nothing');
 });

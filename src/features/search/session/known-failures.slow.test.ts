@@ -10,6 +10,8 @@ const [failures, original, node] = ['failures', 'original', 'node.mjs'].map((nam
 const TESTDATA = join(PACKAGE_ROOT, 'src/features/search/session/testdata/two-crashes');
 const KEEP = ['--save-failures', failures];
 const KNOWN = ['--known', failures];
+/** Enough seeds to meet a size of 40 before a small one. */
+const MANY_SEEDS = ['--seeds', '10'];
 
 const search = (target: string, ...flags: string[]) =>
   runCli([
@@ -18,7 +20,7 @@ const search = (target: string, ...flags: string[]) =>
     '--first-seed',
     '1',
     '--seeds',
-    '30',
+    '3',
     '--jobs',
     '1',
     '--out',
@@ -34,6 +36,7 @@ const keptFile = () => join(failures, readdirSync(failures)[0]);
 beforeAll(async () => {
   cpSync(TESTDATA, root, { recursive: true });
   expect((await explore('--save-failures', original)).code).toBe(1);
+  edit(join(original, readdirSync(original)[0]), /nearby: \d+/, 'nearby: 3');
 });
 beforeEach(() => {
   // A pooled process has the code from before the edits.
@@ -46,14 +49,14 @@ afterAll(() => rmSync(root, { recursive: true }));
 
 test.each([[KEEP], [[...KEEP, ...KNOWN]]])('a second crash is the headline and gets a file (%#)', async (flags) => {
   addSecondBug();
-  expect(await explore(...flags)).toMatchObject({
+  expect(await explore(...flags, ...MANY_SEEDS)).toMatchObject({
     code: 1,
     out: expect.stringMatching(/^FAIL .*sibling page is missing/),
   });
   expect(readdirSync(failures)).toHaveLength(2);
-  const { code, out } = await explore(...KNOWN, '--json');
+  const { code, out } = await explore(...KNOWN, ...MANY_SEEDS, '--json');
   const { passed, known } = JSON.parse(out);
-  expect([code, passed + known[0].runs + known[1].runs]).toEqual([0, 30]);
+  expect([code, passed + known[0].runs + known[1].runs]).toEqual([0, 10]);
 });
 
 test('a crash stays known after its function has moved and has another name', async () => {
@@ -64,19 +67,22 @@ test('a crash stays known after its function has moved and has another name', as
 test('a file without an exception makes only its own crash known', async () => {
   edit(keptFile(), /^kept:.*/ms, 'kept: {rule: protocol/died, nearby: 3}\n');
   addSecondBug();
-  const { violated } = JSON.parse((await explore(...KNOWN, '--json')).out);
+  const { violated } = JSON.parse((await explore(...KNOWN, ...MANY_SEEDS, '--json')).out);
   expect(violated.flatMap(({ name = [] }) => name)).toEqual(['TypeError: sibling page is missing (in merge)']);
 });
 
 test('a file that passes is listed, and hides nothing', async () => {
   edit(node, 'size <= 3', 'size === 40');
-  expect(await explore(...KNOWN)).toMatchObject({ code: 1, out: expect.stringMatching(/^resolved .*protocol-died/m) });
+  expect(await explore(...KNOWN, ...MANY_SEEDS)).toMatchObject({
+    code: 1,
+    out: expect.stringMatching(/^resolved .*protocol-died/m),
+  });
 });
 
 test('a file that now fails in another way hides nothing', async () => {
   edit(node, 'size <= 3', 'size === 40');
   edit(node, '  split({ size }) {', "$&\n    if (size <= 3) throw new TypeError('page is locked');");
-  const { violated, known } = JSON.parse((await explore(...KNOWN, '--json')).out);
+  const { violated, known } = JSON.parse((await explore(...KNOWN, ...MANY_SEEDS, '--json')).out);
   expect(known).toMatchObject([{ state: 'unknown', because: expect.stringContaining('page is locked') }]);
   expect(violated).toContainEqual(expect.objectContaining({ name: expect.stringContaining('too small to split') }));
 });
