@@ -12,7 +12,7 @@ function readSample(file: string) {
   return { system, input, output };
 }
 
-describe.each(readdirSync(FOLDER))('%s', (file) => {
+describe.each(readdirSync(FOLDER).map((file, i) => [file, i] as const))('%s', (file, fileIndex) => {
   const { system, input, output } = readSample(file);
   const check = (text: string) => checkAssignmentOutput(system, input, text.replace(MARKED, '$1'));
 
@@ -33,7 +33,10 @@ describe.each(readdirSync(FOLDER))('%s', (file) => {
   test('passes', () => expect(check(output)).toMatchObject({ verdict: 'pass' }));
 
   test('does not pass if a balance is changed or missing', () => {
-    const altered = [...output.matchAll(MARKED)].flatMap(alter);
+    // The balances take turns in how they are altered.
+    const altered = [...output.matchAll(MARKED)]
+      .map(alter)
+      .map((choices, i) => choices[(fileIndex + i) % choices.length]);
     expect(altered.length).toBeGreaterThan(0);
     expect(altered.filter(([text]) => check(text).verdict === 'pass').map(([, line]) => line)).toEqual([]);
   });

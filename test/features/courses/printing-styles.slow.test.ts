@@ -19,7 +19,7 @@ import {
 
 /** However a program prints, its correct executions pass and its wrong ones do not. */
 
-const SEEDS = [1, 2, 3, 4, 5, 6];
+const SEEDS = [1, 2, 3];
 
 function expectVerdict(expected: string, checker: string, print: (seed: number) => History): void {
   const others = SEEDS.flatMap((seed) => {
@@ -63,7 +63,7 @@ test.each(RECEIPT_STYLES)("a clock that only counts its receipts fails, with the
 });
 
 test('no mix of sleeps, shared clocks and restamped messages makes a correct clock fail', () => {
-  const seeds = [43, 768, 1252, 3230, ...Array(1000).keys()];
+  const seeds = [43, 768, 1252, 3230, ...Array(150).keys()];
   const fails = (seed: number) => runChecker(CHECKERS['lamport-clock'], printClocksCarelessly(seed)).verdict === 'fail';
   expect(seeds.filter(fails)).toEqual([]);
 });

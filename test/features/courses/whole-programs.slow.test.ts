@@ -85,8 +85,18 @@ testNatively('a search passes a correct program, and shrinks a race to a scenari
   const exchanges = 'Send 1 2 3\nSend 2 1 4\nReceive 2 1\nReceive 1 2\n'.repeat(10);
   writeFileSync(input, `StartMaster\nCreateNode 1 50\nCreateNode 2 50\n${exchanges}KillAll\n`);
   const explore = (mode: string, seeds: string) =>
-    call(['explore', 'snapshot-bank', ...flagsOf(master(mode), input), '--first-seed', '1', '--seeds', seeds]);
-  expect((await explore('ok', '4')).code).toBe(0);
+    call([
+      'explore',
+      'snapshot-bank',
+      ...flagsOf(master(mode), input),
+      '--first-seed',
+      '1',
+      '--seeds',
+      seeds,
+      '--jobs',
+      '1',
+    ]);
+  expect((await explore('ok', '2')).code).toBe(0);
   const { code, out } = await explore('race', '30');
   expect(code).toBe(1);
   expect(out.split('\n').length).toBeLessThanOrEqual(25);

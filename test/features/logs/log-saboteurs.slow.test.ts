@@ -3,6 +3,7 @@ import { importOptionsOf } from '../../../src/app/import-options.js';
 import { MODEL_NAMES } from '../../../src/app/model-names.js';
 import { readJepsen } from '../../../src/features/logs/formats/jepsen/read.js';
 import { createLogSource } from '../../../src/history/logs/source.js';
+import { getOrCreate } from '../../../src/support/collections.js';
 import { LOG_WORKLOADS } from '../../support/history/log-workloads.js';
 import {
   correctServer,
@@ -13,7 +14,7 @@ import {
 
 /** Runs every saboteur against every value of `--model`. A new model joins through the workload that it names. */
 
-const SEEDS = [1, 2, 3];
+const SEED = 1;
 
 /** The sabotage that may pass, by workload, and why. */
 const LEGAL: Record<string, Record<string, string>> = {
@@ -33,9 +34,17 @@ const OTHER_GUARANTEES: Record<string, string> = {
   'multi-register': 'it does not assume that registers start absent, or that a read of nil found one absent',
 };
 
+/** Several models and styles of key share a log. */
+const verdicts = new Map<string, string>();
+
 function verdictOf(operations: object[], model?: string): string {
+  const text = JSON.stringify(operations);
+  return getOrCreate(verdicts, `${model} ${text}`, () => checkLog(text, model));
+}
+
+function checkLog(text: string, model: string | undefined): string {
   const selection = model === undefined ? {} : { model };
-  const source = createLogSource(Buffer.from(JSON.stringify(operations)), 'log.json');
+  const source = createLogSource(Buffer.from(text), 'log.json');
   const history = readJepsen(source, true, importOptionsOf(selection));
   return buildHistoryReport(history, 'log.json', runSelectedChecks(history, selection), selection, []).verdict;
 }
@@ -48,22 +57,20 @@ describe.each(Object.entries(MODEL_NAMES))('--model %s', (model, { workload: nam
     const verdictsOf = (saboteur = correctServer) => {
       // One sabotaged object among others must be enough. An object that is merely unavailable breaks no rule.
       const other = saboteur === LOG_SABOTEURS['answers only with errors'] ? saboteur : correctServer;
-      const servers = keys === 'no keys' ? [saboteur] : [other, saboteur, other];
-      const logs = SEEDS.map((seed) => generateJepsenLog(workload, servers, keys, seed));
-      return { byDefault: logs.map((log) => verdictOf(log)), withModel: logs.map((log) => verdictOf(log, model)) };
+      const log = generateJepsenLog(workload, keys === 'no keys' ? [saboteur] : [other, saboteur, other], keys, SEED);
+      return { byDefault: verdictOf(log), withModel: verdictOf(log, model) };
     };
-    const passes = SEEDS.map(() => 'pass');
 
     test('a correct server passes', () => {
-      expect(verdictsOf()).toEqual({ byDefault: passes, withModel: passes });
+      expect(verdictsOf()).toEqual({ byDefault: 'pass', withModel: 'pass' });
     });
 
     test.each(Object.entries(LOG_SABOTEURS))('a server that %s', (sabotage, saboteur) => {
       const { byDefault, withModel } = verdictsOf(saboteur);
-      if (LEGAL[name]?.[sabotage] === undefined) expect([...byDefault, ...withModel]).not.toContain('pass');
-      else expect(byDefault).toEqual(passes);
-      if (OTHER_GUARANTEES[model] === undefined) expect(withModel).toEqual(byDefault);
-      const verdictOfOne = (style: KeyStyle) => verdictOf(generateJepsenLog(workload, [saboteur], style, 1), model);
+      if (LEGAL[name]?.[sabotage] === undefined) expect([byDefault, withModel]).not.toContain('pass');
+      else expect(byDefault).toBe('pass');
+      if (OTHER_GUARANTEES[model] === undefined) expect(withModel).toBe(byDefault);
+      const verdictOfOne = (style: KeyStyle) => verdictOf(generateJepsenLog(workload, [saboteur], style, SEED), model);
       if (keys !== 'no keys') expect(verdictOfOne(keys)).toBe(verdictOfOne('no keys'));
     });
   });

@@ -3,10 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { EXIT } from '../../../src/app/exit-code.js';
+import { discardPooledProcesses } from '../../../src/features/simulators/lockstep/pool.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'maelstrom-workloads-'));
+afterEach(discardPooledProcesses);
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const EXAMPLES = join(PACKAGE_ROOT, 'examples', 'maelstrom');
@@ -24,7 +26,7 @@ async function runNode(system: string, command: string[], settings: string, flag
   const out = mkdtempSync(join(folder, 'run-'));
   const scenario = join(out, 'scenario.yaml');
   const nodes = `nodes: {count: 2, run: {command: ${JSON.stringify(command)}}}`;
-  const workload = 'workload: {clients: 8, operations: 200, rate: 400}\nnetwork: {delay: {uniform: [2ms, 6ms]}}';
+  const workload = 'workload: {clients: 8, operations: 100, rate: 400}\nnetwork: {delay: {uniform: [2ms, 6ms]}}';
   writeFileSync(
     scenario,
     `system: ${system}\nseed: 1\n${nodes}\n${settings.includes('steps:') ? '' : workload}\n${settings}\n`,

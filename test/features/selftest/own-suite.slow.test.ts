@@ -4,7 +4,9 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { runCli } from '../../support/cli/run-cli.js';
 import { useNodeProject } from '../../support/node-project.js';
+import { useSharedWorkers } from '../../support/shared-workers.js';
 
+useSharedWorkers();
 const project = useNodeProject();
 const pathOf = (name: string) => join(project, name);
 const read = (name: string) => readFileSync(pathOf(name), 'utf8');

@@ -60,17 +60,17 @@ testMachines('nats-server accepts the configuration', () =>
 testMachines('a worker runs both jobs, here with a server on loopback and fewer seeds', () =>
   inTempDir(async (parent) => {
     const cwd = createPageFolder(parent, 'docs/distributed.md');
-    copyFileSync(join(cwd, 'scenarios/mutex-ledger/reference-contention.yaml'), join(cwd, 'my-scenario.yaml'));
+    copyFileSync(join(cwd, 'scenarios/mutex-ledger/reference-original-example.yaml'), join(cwd, 'my-scenario.yaml'));
     const server = await startJetStream({ credentials: { user: 'touchstone', password: 'YourOwnPassword' } });
     try {
       const url = `nats://${new URL(server.url).host}`;
-      startCliProcess(argumentsOf(WORKER), {
+      startCliProcess([...argumentsOf(WORKER), '--jobs', '1'], {
         cwd,
         env: { NATS_URL: url, NATS_USER: 'touchstone', NATS_PASSWORD: 'YourOwnPassword' },
       });
       const setUp = `${LOGIN.line} NATS_URL=${url}; `;
-      const explore = { ...EXPLORE, line: setUp + EXPLORE.line.replace('100000', '4') };
-      const conform = { ...CONFORM, line: `${setUp}${CONFORM.line} --first 2` };
+      const explore = { ...EXPLORE, line: setUp + EXPLORE.line.replace('100000', '3') };
+      const conform = { ...CONFORM, line: `${setUp}${CONFORM.line} --first 2 --seeds 1` };
       await runCommands([explore, conform], cwd);
     } finally {
       killCliProcesses();

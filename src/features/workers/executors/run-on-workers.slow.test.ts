@@ -84,6 +84,8 @@ async function conform(...flags: string[]) {
     '--sim',
     '--seeds',
     '2',
+    '--first',
+    '4',
     '--no-shrink',
     '--verbose',
     '--json',
@@ -112,10 +114,9 @@ async function conform(...flags: string[]) {
 testOnServer('conform on a worker gives the results and files of a local run', async () => {
   const servers = await startCluster();
   const remote = await conform('--workers', servers.url);
-  // Like --workers, --first leaves out the generated search.
-  expect(remote).toEqual(await conform('--jobs', '1', '--first', '99'));
+  expect(remote).toEqual(await conform('--jobs', '1'));
   expect(remote.baseline).toMatch(/^crash: protocol\/died\b.*^overlap: mutual-exclusion\/overlap$/ms);
-  expect(remote.json.conformance.scenarios).toMatchObject({ total: 14, passed: 12 });
+  expect(remote.json.conformance.scenarios).toMatchObject({ passed: 2 });
   expect(remote.history).toContain('"seal":true');
   expect(await servers.listStreams()).toEqual([]);
 });

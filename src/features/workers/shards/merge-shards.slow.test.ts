@@ -2,10 +2,12 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCli } from '../../../../test/support/cli/run-cli.js';
+import { useSharedWorkers } from '../../../../test/support/shared-workers.js';
 import { EXIT } from '../../../app/exit-code.js';
 import { discardPooledProcesses } from '../../simulators/lockstep/pool.js';
 import type { ShardFile } from './shard-file.js';
 
+useSharedWorkers();
 const root = mkdtempSync(join(tmpdir(), 'touchstone-shards-'));
 afterAll(() => rmSync(root, { recursive: true }));
 
