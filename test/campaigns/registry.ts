@@ -25,6 +25,7 @@ import { plantedBugsCampaign, simulatedPlantedBugsCampaign } from './planted-bug
 import { powerLossesCampaign } from './power-losses.js';
 import { printFormatsCampaign } from './print-formats.js';
 import { randomFaultsCampaign } from './random-faults.js';
+import { realBugsCampaign } from './real-bugs.js';
 import { registerSearchCampaign } from './register-search.js';
 import { replayCampaign } from './replay.js';
 import { reshardPlannerCampaign } from './reshard-planner.js';
@@ -32,6 +33,7 @@ import { saboteursCampaign } from './saboteurs.js';
 import { scenariosCampaign } from './scenarios.js';
 import { simulatedServersCampaign } from './simulated-servers.js';
 import { stacksCampaign } from './stacks/campaign.js';
+import { starterBugsCampaign } from './starter-bugs.js';
 import { transactionsCampaign } from './transactions/campaign.js';
 
 /** All campaigns, keyed by the name given to `npm run campaign -- NAME`. */
@@ -64,6 +66,7 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   'planted-bugs-sim': simulatedPlantedBugsCampaign,
   'power-losses': powerLossesCampaign,
   'random-faults': randomFaultsCampaign,
+  'real-bugs': realBugsCampaign,
   'register-search': registerSearchCampaign,
   replay: replayCampaign,
   'reshard-planner': reshardPlannerCampaign,
@@ -71,5 +74,6 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   scenarios: scenariosCampaign,
   'simulated-servers': simulatedServersCampaign,
   stacks: stacksCampaign,
+  'starter-bugs': starterBugsCampaign,
   transactions: transactionsCampaign,
 };

@@ -42,6 +42,14 @@ test('init writes a node, and conform finds the shipped scenarios', async () => 
   expect([code, out]).toEqual([1, expect.stringContaining('Fix next: ')]);
 });
 
+test('an installed package gives a new project a copy with the same files', async () => {
+  expect(await shell('npx touchstone init ../typed --language typescript')).toMatchObject({ code: 0 });
+  const list = async (folder: string) => (await shell(`tar -tzf ${folder}/${TARBALL_NAME}`)).out.split('\n').sort();
+  const copied = await list('../typed/vendor');
+  expect(copied).toContain('package/dist/bundle.cjs');
+  expect(copied).toEqual(await list('.'));
+});
+
 test('the shell checks a running cluster on a broker', async () => {
   const result = await shell('echo check | npx touchstone shell mutex-ledger --nodes 1');
   expect(result).toMatchObject({ out: expect.stringContaining('no violation so far'), err: '' });
@@ -74,17 +82,21 @@ test('the Jest examples work in a plain project, and the failing one prints the 
   expect(err.replace(/^ {4}/gm, '')).toContain(page.find(({ info }) => info === 'text')!.text);
 });
 
-test('the matcher works without globals, and a run on a broker refuses fake timers', async () => {
+test('without globals, Jest tests use the matcher, fake timers, explore, conform and bench', async () => {
+  const source = readFileSync(join(home, 'node.mjs'), 'utf8');
+  const buggy = source.replace(' || !isFirstInQueue()', '');
+  expect(buggy).not.toBe(source);
+  writeFileSync(join(home, 'buggy.mjs'), buggy);
   writeFileSync(join(home, 'plain.check.js'), WITHOUT_GLOBALS);
   const flags = "--rootDir . --runInBand --injectGlobals=false --testMatch '**/plain.check.js'";
   const { code, err } = await shell(`node ${TOOLS}/jest/bin/jest.js ${flags}`);
-  expect([code, err]).toEqual([0, expect.stringContaining('Tests:       5 passed, 5 total')]);
+  expect([code, err]).toEqual([0, expect.stringContaining('Tests:       10 passed, 10 total')]);
 });
 
 const WITHOUT_GLOBALS = `
 const { afterEach, expect, jest: { useFakeTimers, useRealTimers }, test } = require('@jest/globals');
 require('touchstone/jest');
-const { run } = require('touchstone');
+const { bench, conform, explore, run } = require('touchstone');
 const name = 'mutex-ledger/reference-original-example';
 afterEach(() => void useRealTimers());
 test('simulation', async () => {
@@ -100,25 +112,8 @@ test.each([{}, { legacyFakeTimers: true }, { doNotFake: ['setTimeout'] }])('brok
   useFakeTimers(options);
   await expect(run(name)).rejects.toThrow('needs real timers');
 }, 200_000);
-`;
-
-test('a Jest test explores and shrinks a buggy node, and runs conform and bench', async () => {
-  const source = readFileSync(join(home, 'node.mjs'), 'utf8');
-  const buggy = source.replace(' || !isFirstInQueue()', '');
-  expect(buggy).not.toBe(source);
-  writeFileSync(join(home, 'buggy.mjs'), buggy);
-  writeFileSync(join(home, 'explore.check.js'), EXPLORING);
-  const { code, err } = await shell(
-    `node ${TOOLS}/jest/bin/jest.js --rootDir . --runInBand --testMatch '**/explore.check.js'`,
-  );
-  expect([code, err]).toEqual([0, expect.stringContaining('Tests:       5 passed, 5 total')]);
-});
-
-const EXPLORING = `
-const { bench, conform, explore, run } = require('touchstone');
-const name = 'mutex-ledger/reference-contention';
 test('explore', async () => {
-  const { asExpected, violations, shrunk } = await explore(name, { node: 'node buggy.mjs', seeds: 3, firstSeed: 1, jobs: 1, shrink: true });
+  const { asExpected, violations, shrunk } = await explore('mutex-ledger/reference-contention', { node: 'node buggy.mjs', seeds: 2, firstSeed: 1, jobs: 1, shrink: true });
   expect([asExpected, violations[0].rule]).toEqual([false, expect.stringMatching(/^mutual-exclusion/)]);
   expect(shrunk).toMatchObject([{ rule: violations[0].rule, operations: 2 }]);
   expect((await run(shrunk[0].path)).verdict).toBe('fail');

@@ -2,6 +2,7 @@ import { readRepositoryFile } from '../../../tools/lint/source-files.js';
 import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
 import { EXTERNAL_BLOCK, TEMPLATE_BLOCK } from '../../support/docs/commands.js';
 import { GUIDES, PAGES_WITH_OWN_TESTS } from '../../support/docs/pages.js';
+import { SHORTENINGS } from '../../support/docs/shorter-commands.js';
 
 /** The kinds of block that only one page's test runs. */
 const OWN_KINDS: Readonly<Record<string, string>> = {
@@ -22,6 +23,11 @@ test.each(GUIDES)('%s has no command that the tests would miss', (page) => {
 
 test.each(Object.entries(PAGES_WITH_OWN_TESTS))('%s is read by %s', (page, file) => {
   expect(readRepositoryFile(file)).toContain(`externalCommandsOf('${page}')`);
+});
+
+test.each(SHORTENINGS)('%s has a command with %s, which the tests shorten', (page, text) => {
+  const blocks = parseCodeBlocks(readRepositoryFile(page)).filter(({ info }) => /^sh\b/.test(info));
+  expect(blocks.flatMap((block) => block.text.split('\n'))).toContainEqual(expect.stringContaining(text));
 });
 
 test.each(['README.md', 'docs/comparison.md', 'docs/nodes.md', 'docs/specifications.md'])(

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { splitCommand } from '../../../src/app/split-command.js';
+import { discardPooledProcesses } from '../../../src/features/simulators/lockstep/pool.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { readRepositoryFile } from '../../../tools/lint/source-files.js';
 import { pipedInput, runCli } from '../../support/cli/run-cli.js';
@@ -10,6 +11,7 @@ import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
 import { commandsOf, isSetUp } from '../../support/docs/commands.js';
 import { checkoutShell, createPageFolder, expectResult } from '../../support/docs/page-runner.js';
 import { MANUAL_PAGES, TUTORIAL } from '../../support/docs/pages.js';
+import { shortenCommand } from '../../support/docs/shorter-commands.js';
 import { UPDATE_GOLDEN } from '../../support/golden.js';
 
 /**
@@ -22,7 +24,10 @@ let home: string;
 beforeAll(() => {
   home = mkdtempSync(join(tmpdir(), 'pages-'));
 });
-afterAll(() => rmSync(home, { recursive: true }));
+afterAll(() => {
+  discardPooledProcesses();
+  rmSync(home, { recursive: true });
+});
 
 describe.each(MANUAL_PAGES.filter((page) => page !== TUTORIAL))('%s', (page) => {
   const text = readRepositoryFile(page);
@@ -36,7 +41,7 @@ describe.each(MANUAL_PAGES.filter((page) => page !== TUTORIAL))('%s', (page) => 
   if (commands.length > 0)
     test.each(commands)('$line', async (command) => {
       const { line, shown } = command;
-      const done = await runLine(line, folder);
+      const done = await runLine(shortenCommand(page, command).line, folder);
       expectResult(command, done);
       // These two flags print a summary to standard error, and slow benchmarks and shrinking print their progress there.
       if (!/ (--input|--certificate|bench|--shrink|explore [\w-]+)( |$)/.test(line)) expect(done.err).toBe('');

@@ -1,19 +1,20 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readRepositoryFile } from '../../../tools/lint/source-files.js';
 import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
 import { commandsOf } from '../../support/docs/commands.js';
-import { runCommands } from '../../support/docs/page-runner.js';
+import { createPageFolder, readerShell, runCommands } from '../../support/docs/page-runner.js';
 import { TUTORIAL } from '../../support/docs/pages.js';
-import { useInstalledPackage } from '../../support/installed-package.js';
+import { shortenCommand } from '../../support/docs/shorter-commands.js';
 
-const { home, shell } = useInstalledPackage();
+const top = mkdtempSync(join(tmpdir(), 'tutorial-'));
+afterAll(() => rmSync(top, { recursive: true }));
 
-test('the tutorial works in a project with the installed package', async () => {
+test('the tutorial leads to a project whose tests pass', async () => {
   const blocks = parseCodeBlocks(readRepositoryFile(TUTORIAL));
-  const findBlock = (kind: string) => blocks.find(({ info }) => info === kind)!.text;
-  writeFileSync(join(home, 'my-scenario.yaml'), findBlock('yaml'));
-  const project = await runCommands(commandsOf(blocks), home, shell);
-  expect(readFileSync(join(project, 'node.mts'), 'utf8')).toContain(findBlock('ts'));
+  const commands = commandsOf(blocks).map((command) => shortenCommand(TUTORIAL, command));
+  const project = await runCommands(commands, createPageFolder(top, TUTORIAL), readerShell);
+  expect(readFileSync(join(project, 'node.mts'), 'utf8')).toContain(blocks.find(({ info }) => info === 'ts')!.text);
   expect(readFileSync(join(project, '.github/workflows/touchstone.yml'), 'utf8')).toContain('conform mutex-ledger');
 });

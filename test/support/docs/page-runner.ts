@@ -1,10 +1,12 @@
 import { execFile } from 'node:child_process';
-import { copyFileSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { compiledEntry, PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { readRepositoryFile } from '../../../tools/lint/source-files.js';
 import { parseCodeBlocks } from './code-blocks.js';
 import type { Command } from './commands.js';
+
+const INSTALLED_COMMAND = 'node_modules/.bin/touchstone';
 
 export type Shell = (command: string, cwd: string) => Promise<{ code: number; out: string; err: string }>;
 
@@ -41,6 +43,10 @@ export function createShell(touchstone: string): Shell {
 }
 
 export const checkoutShell = createShell(`node '${compiledEntry('src/cli/main.ts')}'`);
+
+/** A shell for a reader who starts in a checkout, and goes on in a project that has its own copy of the package. */
+export const readerShell: Shell = (command, cwd) =>
+  (existsSync(join(cwd, INSTALLED_COMMAND)) ? createShell(INSTALLED_COMMAND) : checkoutShell)(command, cwd);
 
 /** Runs the commands in turn as a reader would, and returns the folder in which the last `cd` has left them. */
 export async function runCommands(commands: readonly Command[], start: string, shell = checkoutShell): Promise<string> {

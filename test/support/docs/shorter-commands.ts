@@ -1,0 +1,23 @@
+import type { Command } from './commands.js';
+
+/** Flags that the tests add to a page's command, because its whole suite, search or shrinking would only repeat other tests. */
+export const SHORTENINGS: readonly [page: string, text: string, flags: string][] = [
+  ['docs/banks.md', '--program "python3 master.py {input}" --seeds 10', '--seeds 2'],
+  ['docs/conformance.md', '--node "python3 my_node.py" --sim', '--first 3 --seeds 1'],
+  ['docs/conformance.md', '--mutant queue-ignored', '--no-shrink'],
+  ['docs/exploring.md', 'explore bank --node', '--no-shrink'],
+  ['docs/exploring.md', '--nats embedded --seeds 5', '--seeds 1'],
+  ['docs/maelstrom.md', 'explore my-scenario.yaml', '--no-shrink'],
+  ['docs/own-system.md', 'system.yaml --first-seed 1 --seeds 3', '--seeds 1'],
+  ['docs/simulator.md', '--simulator native --seeds 10', '--seeds 2'],
+  ['docs/specifications.md', 'selftest system.yaml', '--seeds 1'],
+  ['docs/tutorial.md', '--sim --fail-fast', '--no-shrink'],
+  ['docs/tutorial.md', 'npm test', '-- --first 99 --seeds 1 --jobs 1'],
+];
+
+/** Adds a command's flags from `SHORTENINGS`. A suite or a search gets one worker, because each further one must warm up. */
+export function shortenCommand(page: string, command: Command): Command {
+  const flags = SHORTENINGS.filter(([one, text]) => one === page && command.line.includes(text)).map((row) => row[2]);
+  if (/touchstone (conform|explore) (?!.*--merge)/.test(command.line)) flags.push('--jobs 1');
+  return { ...command, line: [command.line, ...flags].join(' ') };
+}
