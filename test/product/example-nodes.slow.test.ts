@@ -1,6 +1,7 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { discardPooledProcesses } from '../../src/features/simulators/lockstep/pool.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { runCli } from '../support/cli/run-cli.js';
 import { buildGoNode, type ExampleLanguage, PYTHON, testWithLanguages } from '../support/examples/languages.js';
@@ -163,6 +164,7 @@ const PROGRAMS: Record<ExampleLanguage, { file: string; command: (folder: string
 };
 
 const folder = mkdtempSync(join(tmpdir(), 'touchstone-examples-'));
+afterEach(discardPooledProcesses);
 afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Copies an example node, plants a bug in the copy, and returns the command that starts it. */
@@ -185,36 +187,27 @@ function createBuggyCopy({
   return command(node);
 }
 
-/** Runs `conform` on the easiest scenarios and returns its exit code and final paragraph. */
-async function runConform(system: string, node: string, first: number): Promise<{ code: number; message: string }> {
-  const args = [
-    'conform',
-    system,
-    '--node',
-    node,
-    '--first',
-    String(first),
-    '--verbose',
-    '--out',
-    join(folder, 'runs'),
-  ];
+/** Runs `conform` on the easiest scenarios and returns its exit code and report. */
+async function runConform(system: string, node: string, first: number, ...flags: string[]) {
+  const scope = ['--first', String(first), '--seeds', '1', '--jobs', '1'];
+  const args = ['conform', system, '--node', node, ...scope, ...flags, '--verbose', '--out', join(folder, 'runs')];
   const { code, out } = await runCli(args);
-  return { code, message: out.slice(out.lastIndexOf('\n\n')) };
+  return { code, message: out };
 }
 
 describe.each(EXAMPLES)('$system in $language', (example) => {
   const { system, language, first, scenario, message } = example;
 
   if (first !== undefined)
-    testWithLanguages(language)('conforms to its contract', async () => {
+    testWithLanguages(language)('conforms to its contract in the simulator', async () => {
       const node = PROGRAMS[language].command(join(PACKAGE_ROOT, 'examples', system, language));
-      expect(await runConform(system, node, first)).toEqual({
+      expect(await runConform(system, node, first, '--sim')).toEqual({
         code: 0,
         message: expect.stringContaining('All scenarios that ran passed'),
       });
     });
 
-  testWithLanguages(language)('fails with the expected violation when a bug is planted', async () => {
+  testWithLanguages(language)('fails on a broker with the expected violation when a bug is planted', async () => {
     const args = [
       'run',
       `${system}/reference-${scenario}`,

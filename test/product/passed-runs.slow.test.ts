@@ -20,6 +20,8 @@ function conform(...flags: string[]): { verdict: string; history: string | null 
     '--sim',
     '--only',
     'reference-contention',
+    '--seeds',
+    '2',
     '--jobs',
     '1',
     '--no-shrink',

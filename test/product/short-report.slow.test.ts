@@ -4,7 +4,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCli } from '../support/cli/run-cli.js';
+import { useSharedWorkers } from '../support/shared-workers.js';
 
+useSharedWorkers();
 const folder = mkdtempSync(join(tmpdir(), 'short-report-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 

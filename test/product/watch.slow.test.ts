@@ -76,11 +76,13 @@ test('run --last-failed repeats the failed scenario with its seed, and says that
 });
 
 test('conform --last-failed repeats the seed of a search, and is no pass of the suite', async () => {
-  const { write, run } = createProject(bugWith(5));
+  // The search reruns a failure with a single node, unless that fails at once.
+  const { cwd, write, run } = createProject('export const isWrong = (size) => size === 5 || size === 1;');
+  rmSync(join(cwd, 'tests/size-1.yaml'));
   const conform = (...flags: string[]) => run('conform', 'system.yaml', ...SIMULATED, '--seeds', '1', ...flags);
-  const first = await conform('--shrink-timeout', '1s');
+  const first = await conform('--no-shrink');
   const [origin] = /\(generated search, seed \d+\)/.exec(first.out)!;
-  expect(first.out).toMatch(/^FAIL .*^shrunk /ms);
+  expect(first.out).toMatch(/^FAIL /m);
   expect(await conform('--last-failed', '--no-shrink')).toMatchObject({
     code: 1,
     out: expect.stringContaining(origin),

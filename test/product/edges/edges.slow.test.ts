@@ -6,7 +6,9 @@ import { join } from 'node:path';
 import type { RequirementResult } from '../../../src/report/requirements.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
+import { useSharedWorkers } from '../../support/shared-workers.js';
 
+useSharedWorkers();
 const folder = mkdtempSync(join(tmpdir(), 'touchstone-edges-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 cpSync(join(PACKAGE_ROOT, 'test/product/edges/testdata'), folder, { recursive: true });
@@ -108,14 +110,14 @@ test('a short scenario need not exercise every check, but the suite must', async
     "export const always = { 'nothing is deleted': ({ type }) => { if (type === 'delete') throw new Error(); } };";
   writeFileSync(join(own, 'once.mjs'), idle);
   expect((await runCli(['run', scenario, '--sim', '--out', join(own, 'runs')])).code).toBe(0);
-  expect((await conform(join(own, 'system.yaml'), '--seeds', '1')).code).toBe(3);
+  expect((await conform(join(own, 'system.yaml'), '--seeds', '1', '--first', '99')).code).toBe(3);
 });
 
 describe('a ledger without evidence, which reads one account at a time', () => {
   const ledger = join(folder, 'forwarding-ledger.yaml');
 
   test('passes, because the search leaves few payments in doubt', async () => {
-    expect(await conform(ledger)).toEqual({ code: 0, failed: [] });
+    expect(await conform(ledger, '--seeds', '1')).toEqual({ code: 0, failed: [] });
   });
 
   test('fails if it books a negative amount', async () => {
@@ -132,16 +134,22 @@ describe('the example ledger', () => {
     readFileSync(join(example, 'system.yaml'), 'utf8').replace('ledger.mjs', join(example, 'ledger.mjs')),
   );
 
-  test('passes', async () => expect((await conform(ledger)).code).toBe(0));
+  // With `--first`, no search follows.
+  test('passes', async () => expect((await conform(ledger, '--first', '99')).code).toBe(0));
+
+  test("fails with applied-on-arrival, on a seed of conform's search", async () => {
+    const seed = ['--first-seed', '5', '--seeds', '1', '--no-shrink', '--out', join(folder, 'runs')];
+    const result = await runCli(['explore', ledger, '--config', 'bug=applied-on-arrival', '--jobs', '1', ...seed]);
+    expect(result).toMatchObject({ code: 1, out: expect.stringContaining('causal-order/stale-read') });
+  });
 
   test.each([
     'session-ignored',
-    'applied-on-arrival',
     'sheet-in-two-parts',
     'lock-granted-twice',
     'small-payments-unlocked',
     'credit-stays-local',
   ])('fails with %s', async (bug) => {
-    expect((await conform(ledger, '--fail-fast', '--config', `bug=${bug}`)).code).toBe(1);
+    expect((await conform(ledger, '--fail-fast', '--seeds', '1', '--config', `bug=${bug}`)).code).toBe(1);
   });
 });

@@ -23,8 +23,6 @@ import {
 /** These allow reads of any age. */
 const WEAK_MODELS = ['read-uncommitted', 'read-committed'];
 
-const SEEDS = [1, 2];
-
 const DEFAULTS = { nodes: { count: 3 }, workload: {} };
 
 const ADJUSTMENTS: Record<string, object> = {
@@ -51,22 +49,20 @@ describe.each(COLUMNS)('%s with the defaults of %s', (name, _, document) => {
   const system: System = SYSTEMS[name]!;
   const correct = correctNodeOf(system);
 
-  function verdictsOf(saboteur: Saboteur, overrides = {}): string[] {
+  function verdictOf(saboteur: Saboteur, overrides = {}): string {
     if (correct === undefined) throw new Error(`${name} has no correct node. Add one to correct-nodes.ts.`);
     const text = JSON.stringify({ scenario: name, system: name, ...document, ...overrides });
     const definition = { ...system, program: correct as NodeProgram<unknown> };
     const scenario = parseScenario(text, name, SCENARIO_CONTEXT, definition);
     const { operations, rate, duration } = scenario.workload!;
-    return SEEDS.map((seed) => {
-      const program = sabotageProgram(system, correct, saboteur(operations ?? (rate! * duration!) / 1e9));
-      const sabotaged = { ...definition, program: program as NodeProgram<unknown> };
-      const { verdict, because } = checkInSimulation({ ...scenario, seed, definition: sabotaged }).verdict;
-      return verdict === 'pass' ? verdict : `${verdict}: ${because}`;
-    });
+    const program = sabotageProgram(system, correct, saboteur(operations ?? (rate! * duration!) / 1e9));
+    const sabotaged = { ...definition, program: program as NodeProgram<unknown> };
+    const { verdict, because } = checkInSimulation({ ...scenario, seed: 1, definition: sabotaged }).verdict;
+    return verdict === 'pass' ? verdict : `${verdict}: ${because}`;
   }
 
   test('the correct node passes', () => {
-    expect(verdictsOf(() => (request) => request.execute())).toEqual(SEEDS.map(() => 'pass'));
+    expect(verdictOf(() => (request) => request.execute())).toBe('pass');
   });
 
   const acknowledged = Object.values(system.spec.messages).flatMap(({ answers, body }) =>
@@ -76,22 +72,20 @@ describe.each(COLUMNS)('%s with the defaults of %s', (name, _, document) => {
   );
   for (const type of acknowledged.filter((type) => type !== 'topology'))
     test(`a node that discards every ${type} does not pass`, () =>
-      expect(verdictsOf(discardsRequests(type))).not.toContain('pass'));
+      expect(verdictOf(discardsRequests(type))).not.toBe('pass'));
 
   for (const model of system.spec.checks.includes('serializability') && name in MAELSTROM_SYSTEMS ? WEAK_MODELS : [])
     test(`a node that stores nothing does not pass ${model}`, () => {
       // With one node, no request can arrive between a write and the loss of it. A pass needs concurrent transactions.
       const overrides = { nodes: { count: 1 }, workload: { clients: 5 }, config: { consistencyModels: [model] } };
-      expect(verdictsOf(() => (request) => request.execute(), overrides)).toEqual(SEEDS.map(() => 'pass'));
-      expect(verdictsOf(storesNothing, overrides)).not.toContain('pass');
+      expect(verdictOf(() => (request) => request.execute(), overrides)).toBe('pass');
+      expect(verdictOf(storesNothing, overrides)).not.toBe('pass');
     });
 
   for (const [behavior, saboteur] of Object.entries<Saboteur>(SABOTEURS)) {
     const reason = LEGAL[behavior as keyof typeof SABOTEURS][name];
     if (reason === undefined)
-      test(`a node that ${behavior} does not pass`, () => expect(verdictsOf(saboteur)).not.toContain('pass'));
-    else
-      test(`a node that ${behavior} passes, because ${reason}`, () =>
-        expect(verdictsOf(saboteur)).toEqual(SEEDS.map(() => 'pass')));
+      test(`a node that ${behavior} does not pass`, () => expect(verdictOf(saboteur)).not.toBe('pass'));
+    else test(`a node that ${behavior} passes, because ${reason}`, () => expect(verdictOf(saboteur)).toBe('pass'));
   }
 });

@@ -5,7 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
+import { useSharedWorkers } from '../../support/shared-workers.js';
 
+useSharedWorkers();
 const out = mkdtempSync(join(tmpdir(), 'touchstone-suites-'));
 afterAll(() => rmSync(out, { recursive: true }));
 

@@ -1,16 +1,24 @@
-import { combineChanges, listIrrelevantChanges } from '../../support/verdicts/irrelevant-changes.js';
+import {
+  combineChanges,
+  type IrrelevantChange,
+  listIrrelevantChanges,
+} from '../../support/verdicts/irrelevant-changes.js';
 import { findChangedVerdict, runAndCheck } from '../../support/verdicts/stable-verdicts.js';
 
-for (const [i, [label, change]] of Object.entries(listIrrelevantChanges('simulatedNodes')).entries())
-  test(`verdicts stay the same with ${label}`, async () => {
-    for (const name of [
-      'a correct register',
+const CHANGES = listIrrelevantChanges('simulatedNodes');
 
-      'shops that disagree',
-      'branches that diverge',
-    ])
-      expect(await findChangedVerdict(name, change, i + 1, runAndCheck)).toEqual([]);
+// Each required fault must make a pass undecided by itself.
+for (const [i, [label, change]] of Object.entries(CHANGES).entries())
+  test(`a correct register keeps its verdict with ${label}`, async () => {
+    expect(await findChangedVerdict('a correct register', change, i + 1, runAndCheck)).toEqual([]);
   });
+
+const applyAll: IrrelevantChange = (project, random) =>
+  Object.values(CHANGES).reduce((changed, change) => change(changed, random), project);
+
+test.each(['shops that disagree', 'branches that diverge'])('%s keep their verdict with all changes', async (name) => {
+  for (const seed of [1, 2]) expect(await findChangedVerdict(name, applyAll, seed, runAndCheck)).toEqual([]);
+});
 
 // The campaign irrelevant-changes has further projects.
 const SAMPLE = ['a set that is paused', 'a shop that oversells', 'shops that disagree'];

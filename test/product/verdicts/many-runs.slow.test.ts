@@ -1,7 +1,6 @@
 import { cpSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import * as fc from 'fast-check';
 import { globSync } from 'tinyglobby';
 import { toSatisfy } from '../../../src/api/jest.js';
 import { run } from '../../../src/api/run.js';
@@ -126,23 +125,21 @@ describe('secrets', () => {
   // A longer phrase may be a passphrase. The history has a placeholder for it, which changes the name of a crash that quotes it.
   const WORDS = ['postgres', 'redis', 'connection', 'closed', 'Error', 'handle', 'died', 'is closed'];
 
-  const CASES: [stage: string, known: string, code: number][] = [
-    ['two-bugs', 'failures-from-ci', 1],
-    ['one-bug', 'failures', 0],
-    ['two-bugs', 'failures', 1],
-    ['one-bug', 'failures-from-ci', 0],
+  const CASES: [stage: string, known: string, code: number, secrets: string[]][] = [
+    ['two-bugs', 'failures-from-ci', 1, WORDS],
+    ['one-bug', 'failures', 0, WORDS],
+    ['two-bugs', 'failures', 1, ['postgres', 'redis']],
+    ['one-bug', 'failures-from-ci', 0, ['postgres', 'redis']],
   ];
 
-  test.each(CASES)('never change the exit code of a search with %s and --known %s', async (stage, known, expected) => {
-    const { touchstone } = openProject('crash-names', stage);
-    const [drawn] = await fc.sample(fc.subarray(WORDS, { minLength: 1 }), { seed: 1, numRuns: 1 });
-    for (const values of [['postgres', 'redis'], drawn]) {
-      resetSecrets();
+  test.each(CASES)(
+    'never change the exit code of a search with %s and --known %s',
+    async (stage, known, expected, values) => {
+      const { touchstone } = openProject('crash-names', stage);
       addSecrets(values.map((value) => ({ name: 'DB_PASSWORD', value, isWithheld: true })));
-      const { code } = await touchstone(`${SEARCH} --seeds 12 --no-shrink --known ./${known}`);
-      expect([values, code]).toEqual([values, expected]);
-    }
-  });
+      expect((await touchstone(`${SEARCH} --seeds 12 --no-shrink --known ./${known}`)).code).toBe(expected);
+    },
+  );
 
   test('in the name of a crash stay out of reports, kept files and shards', async () => {
     const { touchstone, find, read } = openProject('crash-names');
