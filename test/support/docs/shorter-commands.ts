@@ -4,10 +4,8 @@ import type { Command } from './commands.js';
 export const SHORTENINGS: readonly [page: string, text: string, flags: string][] = [
   ['docs/banks.md', '--program "python3 master.py {input}" --seeds 10', '--seeds 2'],
   ['docs/conformance.md', '--node "python3 my_node.py" --sim', '--first 3 --seeds 1'],
-  ['docs/conformance.md', '--mutant queue-ignored', '--no-shrink'],
   ['docs/exploring.md', 'explore bank --node', '--no-shrink'],
   ['docs/exploring.md', '--nats embedded --seeds 5', '--seeds 1'],
-  ['docs/maelstrom.md', 'explore my-scenario.yaml', '--no-shrink'],
   ['docs/own-system.md', 'system.yaml --first-seed 1 --seeds 3', '--seeds 1'],
   ['docs/simulator.md', '--simulator native --seeds 10', '--seeds 2'],
   ['docs/specifications.md', 'selftest system.yaml', '--seeds 1'],
