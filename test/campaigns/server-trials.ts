@@ -54,6 +54,19 @@ async function tryGrpc(folder: string): Promise<string | undefined> {
   return /^FAIL +rules\/applied-once/.test(out) ? undefined : out + err;
 }
 
+/** Runs the bank on hashicorp/raft. It must violate `rule` with the bug that the scenario is named for, and pass without. */
+async function tryGoRaft(folder: string, bug: string, rule: string): Promise<string | undefined> {
+  const example = join(PACKAGE_ROOT, 'examples', 'go-raft');
+  function run(args: string) {
+    const node = ['--node', `go run -C ${example} ./hashicorp-bank ${args}`, '--transport', 'stdio'];
+    return runCli(['run', join(example, 'scenarios', `${bug}.yaml`), ...node, '--out', folder]);
+  }
+  const correct = await run('');
+  if (correct.code !== 0) return correct.out + correct.err;
+  const { code, out, err } = await run(`--bug ${bug}`);
+  return code === 1 && out.includes(rule) ? undefined : `expected ${rule}, but got: ${out}${err}`;
+}
+
 async function tryStarter(folder: string, name: StarterCase, isSimulated: boolean): Promise<string | undefined> {
   const missing = findMissingStarterServer(name);
   if (missing !== undefined) return missing;
@@ -86,4 +99,6 @@ export const SERVER_TRIALS = new Map<string, ServerTrial>([
   ),
   ...CRASHED_SERVERS.map((server) => [`crash: ${server}`, (folder: string) => tryCrash(folder, server)] as const),
   ['lost reply: grpc-go', tryGrpc],
+  ['hashicorp/raft: local-read', (folder) => tryGoRaft(folder, 'local-read', 'linearizability/no-order')],
+  ['hashicorp/raft: unsynced-vote', (folder) => tryGoRaft(folder, 'unsynced-vote', 'invariants/monotonic')],
 ]);

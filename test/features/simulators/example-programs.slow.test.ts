@@ -5,10 +5,12 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
+import { skipConfirmations } from '../../support/run/skip-confirmations.js';
 
 const testNatively = testUnlessMissing(probeNativeLink());
 const folder = mkdtempSync(join(tmpdir(), 'example-programs-'));
 cpSync(join(PACKAGE_ROOT, 'examples/programs'), folder, { recursive: true });
+skipConfirmations();
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 async function explore(...args: string[]) {

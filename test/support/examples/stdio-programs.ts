@@ -26,6 +26,8 @@ export interface StdioScenarioOptions {
   transport?: Transport;
   /** Arguments for the interpreter. */
   flags?: string[];
+  /** The number of nodes (default: 2). */
+  count?: number;
   /** Replaces top-level keys of the scenario. */
   scenario?: Record<string, unknown>;
 }
@@ -69,13 +71,16 @@ export function useStdioPrograms(...pythonFolders: string[]) {
     return file;
   }
 
-  function open(program: StdioProgram, { transport = 'stdio', flags = [], scenario }: StdioScenarioOptions = {}) {
+  function open(
+    program: StdioProgram,
+    { transport = 'stdio', flags = [], count: nodeCount = 2, scenario }: StdioScenarioOptions = {},
+  ) {
     const file = fileOf(program);
     const isPython = file.endsWith('.py');
     const document = {
       scenario: 'stdio',
       system: 'mutex-ledger',
-      nodes: { count: 2, run: { command: [isPython ? PYTHON : process.execPath, ...flags, file], transport } },
+      nodes: { count: nodeCount, run: { command: [isPython ? PYTHON : process.execPath, ...flags, file], transport } },
       workload: { clients: 3, operations: STDIO_OPERATIONS, mix: { balance: 1 } },
       checks: ['protocol'],
       limits: { quiet: '10ms' },

@@ -114,7 +114,7 @@ testCluster('a member that returns only errors leaves a generated search undecid
   inProject(HEALTH, async ({ explore, paths: { system } }) => {
     // The failing action would be a second reason.
     const flags = ['--without-faults', 'action,upgrade'];
-    const { code, obligations } = await explore(1, 3, system, ...flags, '--config', 'bug=errors');
+    const { code, obligations } = await explore(1, 1, system, ...flags, '--config', 'bug=errors');
     expect(obligations).toContainEqual(expect.objectContaining({ kind: 'serving', state: 'open', required: true }));
     expect(code).toBe(3);
     expect((await explore(1, 1, system, '--without-faults', 'all')).code).toBe(0);

@@ -18,19 +18,20 @@ function run(scenario: string, node: string, ...flags: string[]) {
 }
 
 // A seed's schedule depends on the release of Go, so each scenario forces its bug on any schedule.
-describe.each([
-  { node: 'hashicorp-bank', readBug: 'local-read', diskBug: 'unsynced-vote', diskSymptom: 'invariants/monotonic' },
-  // The library panics when the leader commits an entry that this follower has lost.
-  { node: 'etcd-kv', readBug: 'read-before-apply', diskBug: 'send-before-sync', diskSymptom: 'protocol/died' },
-])('$node', ({ node, readBug, diskBug, diskSymptom }) => {
+// hashicorp-bank takes much longer to build, so the campaign `simulated-servers` runs it.
+describe('etcd-kv', () => {
   const runScenarioOf = (bug: string, args = '') =>
-    run(join(GO_RAFT, 'scenarios', `${bug}.yaml`), `go run -C ${GO_RAFT} ./${node} ${args}`);
+    run(join(GO_RAFT, 'scenarios', `${bug}.yaml`), `go run -C ${GO_RAFT} ./etcd-kv ${args}`);
 
   testGo('recovers from a power failure', async () => {
-    expect(await runScenarioOf(diskBug)).toMatchObject({ code: 0 });
+    expect(await runScenarioOf('send-before-sync')).toMatchObject({ code: 0 });
   });
 
-  for (const [bug, rule] of Object.entries({ [readBug]: 'linearizability/no-order', [diskBug]: diskSymptom }))
+  // With the second bug, the library panics when the leader commits an entry that this follower has lost.
+  for (const [bug, rule] of [
+    ['read-before-apply', 'linearizability/no-order'],
+    ['send-before-sync', 'protocol/died'],
+  ])
     testGo(`violates ${rule} with --bug ${bug}`, async () => {
       expect(await runScenarioOf(bug, `--bug ${bug}`)).toMatchObject({ code: 1, out: expect.stringContaining(rule) });
     });

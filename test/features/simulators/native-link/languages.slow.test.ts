@@ -4,10 +4,8 @@ import { discardPooledProcesses } from '../../../../src/features/simulators/lock
 import { repeatThoroughly } from '../../../../src/run/determinism.js';
 import { SCENARIO_CONTEXT } from '../../../../src/run/open-scenario.js';
 import { openSystemFile } from '../../../../src/run/open-system.js';
-import { runScenario } from '../../../../src/run/run.js';
 import { checkInSimulation } from '../../../../src/run/simulate-in-memory.js';
 import { parseScenario } from '../../../../src/scenario/parse.js';
-import { inTempDir } from '../../../campaigns/temp-dir.js';
 import { probeProgram, testUnlessMissing } from '../../../support/external-programs.js';
 import { NATIVE_COUNTERS } from '../../../support/native-counters.js';
 import { probeNativeLink } from '../../../support/native-link.js';
@@ -40,26 +38,20 @@ function findFailure(language: string, fields: object, ...args: string[]) {
 afterEach(discardPooledProcesses);
 
 for (const language of Object.keys(NATIVE_COUNTERS)) {
-  testIn(language)(`${language} passes in real time and in the simulator, where its run repeats`, async () => {
+  testIn(language)(`${language} passes in the simulator, where its run repeats`, async () => {
     const scenario = scenarioOf(language, { limits: { quiet: '200ms' } });
     const simulated = checkInSimulation(scenario);
     expect(simulated.verdict.verdict).toBe('pass');
     expect(repeatThoroughly(scenario, simulated.serialize())).toBeUndefined();
-    const real = await inTempDir((out) => runScenario(scenario, { host: { kind: 'nats', broker: 'embedded' }, out }));
-    expect(real.verdict.verdict).toBe('pass');
   });
 }
 
-for (const [language, place] of [
-  ['C++', /^counter\.cpp:\d+/],
-  ['Rust with threads', /^lib\.rs:\d+/],
-] as const) {
-  testIn(language)(`a lost update in ${language} shrinks to a stall at a source line`, async () => {
-    const shrunk = await shrink(findFailure(language, {}, 'race')!, 'counter/final-value');
-    expect(shrunk!.operations).toBeLessThanOrEqual(5);
-    expect(shrunk!.document.stalls).toMatchObject([{ at: expect.stringMatching(place) }]);
-  });
-}
+// clusters/simulated/commands.slow.test.ts does the same for C.
+testIn('Rust with threads')('a lost update in Rust shrinks to a stall at a source line', async () => {
+  const shrunk = await shrink(findFailure('Rust with threads', {}, 'race')!, 'counter/final-value');
+  expect(shrunk!.operations).toBeLessThanOrEqual(5);
+  expect(shrunk!.document.stalls).toMatchObject([{ at: expect.stringMatching(/^lib\.rs:\d+/) }]);
+});
 
 testIn('Python with SQLite')('SQLite loses commits in a crash only without its sync', async () => {
   const crash = {

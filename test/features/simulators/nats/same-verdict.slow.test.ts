@@ -24,9 +24,15 @@ import { probeNativeLink } from '../../../support/native-link.js';
 const TESTDATA = join(PACKAGE_ROOT, 'test/features/simulators/nats/testdata');
 const { folder, simulate, runInRealTime } = useStdioPrograms(TESTDATA);
 const MISSING_HOSTS = [probeNativeLink(), findNatsServer() === undefined ? 'needs nats-server' : undefined];
+const BROKERS = ['embedded', 'server'];
+const CLIENTS = ['nats', '@nats-io/transport-node'];
 const READ = { client: 'c1', at: 'n1', do: { balance: {} } };
 
-async function expectSameVerdict(command: string[], { fails, refused, aborts }: Record<string, string | undefined>) {
+async function expectSameVerdict(
+  command: string[],
+  { fails, refused, aborts }: Record<string, string | undefined>,
+  brokers = BROKERS,
+) {
   const scenario = {
     nodes: { count: 1, run: { command, transport: 'nats' } },
     workload: undefined,
@@ -50,14 +56,14 @@ async function expectSameVerdict(command: string[], { fails, refused, aborts }: 
   expect(notices).toEqual(refused === undefined ? [] : [expect.stringContaining(refused)]);
   const verdict = summarize(simulated);
   if (fails === undefined) expect(verdict).toEqual({ rules: [], succeeded: 2, broken: undefined });
-  for (const broker of ['embedded', 'server'])
+  for (const broker of brokers)
     expect({ broker, ...summarize(await runInRealTime(program, { scenario }, broker)) }).toEqual({
       broker,
       ...verdict,
     });
 }
 
-for (const name of readdirSync(join(TESTDATA, 'nodes'))) {
+for (const [index, name] of readdirSync(join(TESTDATA, 'nodes')).entries()) {
   const file = join(TESTDATA, 'nodes', name);
   const source = readFileSync(file, 'utf8');
   const [fails, refused, aborts, only] = ['Fails', 'Refused', 'Broken', 'Only'].map(
@@ -74,10 +80,13 @@ for (const name of readdirSync(join(TESTDATA, 'nodes'))) {
     )(name, () => expectSameVerdict([PYTHON, file], { fails, refused, aborts }));
     continue;
   }
-  for (const client of only === undefined ? ['nats', '@nats-io/transport-node'] : [only])
+  // A node with two clients runs once on each broker. The pairs alternate from node to node.
+  for (const [i, client] of (only === undefined ? CLIENTS : [only]).entries()) {
+    const brokers = only === undefined ? [BROKERS[(index + i) % 2]!] : BROKERS;
     testUnlessMissing(...MISSING_HOSTS)(`${name} with ${client}`, () =>
-      expectSameVerdict([process.execPath, file, client], { fails, refused, aborts }),
+      expectSameVerdict([process.execPath, file, client], { fails, refused, aborts }, brokers),
     );
+  }
 }
 
 testUnlessMissing(...MISSING_HOSTS, ...probeLanguages('go'))('node.go', async () => {

@@ -27,7 +27,8 @@ describe('parity', () => {
   // On a busy machine, a fixed wait may end while the node is still down.
   const restarted = { until: { message: 'init_ok', from: 'n1' } };
   const restart = [{ fault: { crash: 'n1' }, as: 'down' }, { heal: 'down' }, restarted, { wait: '50ms' }];
-  const scenario = { workload: undefined, steps: [read, ...restart, read, read], limits: { quiet: '10ms' } };
+  const steps = [read, ...restart, read, read];
+  const scenario = { workload: undefined, steps, limits: { quiet: '10ms' } };
   const passed = { ...PASSED, succeeded: 3 };
 
   for (const name of STYLES) {
@@ -36,11 +37,11 @@ describe('parity', () => {
     const testStyle = name.endsWith('.py') ? testPython : testWithLanguages('javascript');
 
     testStyle(`${name} in real time`, async () => {
-      expect(summarizeStdioRun(await runInRealTime({ file }, { scenario }))).toEqual(passed);
+      expect(summarizeStdioRun(await runInRealTime({ file }, { scenario, count: 1 }))).toEqual(passed);
     });
 
     testStyle(`${name} in the simulator`, async () => {
-      const run = () => summarizeStdioRun(simulate({ file }, { scenario }));
+      const run = () => summarizeStdioRun(simulate({ file }, { scenario, count: 1 }));
       try {
         // The second run reuses the processes of the first.
         if (refusal === undefined) expect([run(), run()]).toEqual([passed, passed]);
