@@ -3,6 +3,7 @@ import { brokerCampaign } from './broker.js';
 import { bugWitnessesCampaign } from './bug-witnesses.js';
 import type { Campaign } from './campaign.js';
 import { checkerMutantsCampaign } from './checker-mutants/campaign.js';
+import { comparisonLawsCampaign } from './comparison-laws.js';
 import { corruptedHistoriesCampaign } from './corrupted-histories.js';
 import { crashPointsCampaign } from './crash-points.js';
 import { diskCampaign } from './disk.js';
@@ -43,6 +44,7 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   'bug-witnesses': bugWitnessesCampaign,
   'changed-mutants': changedMutantsCampaign,
   'checker-mutants': checkerMutantsCampaign,
+  'comparison-laws': comparisonLawsCampaign,
   'corrupted-histories': corruptedHistoriesCampaign,
   'crash-points': crashPointsCampaign,
   disk: diskCampaign,

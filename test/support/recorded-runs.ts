@@ -1,7 +1,7 @@
 /**
  * Stored histories, for tests of verdicts and wording whose live run is costly.
  *
- *     const RECORDINGS = join(PACKAGE_ROOT, 'test/features/services/testdata/recordings');
+ *     const RECORDINGS = join(PACKAGE_ROOT, 'test/features/services/recorded/testdata');
  *     const { code, text } = await checkRecording(join(RECORDINGS, 'lost-update'), {
  *       command: ['conform', WALLET, '--sim', '--only', 'pay + pay', '--config', 'mode=lost-update'],
  *     });

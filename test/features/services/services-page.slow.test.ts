@@ -9,9 +9,9 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { readRepositoryFile } from '../../../tools/lint/source-files.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
-import { externalCommandsOf } from '../../support/docs/commands.js';
-import { runCommands } from '../../support/docs/page-runner.js';
-import { copyExample } from '../../support/examples/copy-example.js';
+import { type Command, externalCommandsOf } from '../../support/docs/commands.js';
+import { checkoutShell, expectResult, runCommands } from '../../support/docs/page-runner.js';
+import { copyExample, replaceInFile } from '../../support/examples/copy-example.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
 
@@ -35,67 +35,37 @@ const testService = testUnlessMissing(
   findMissingServer(clusterOf(openSystemFile(join(folder, 'system.yaml')))!),
 );
 
-async function conform(name: string, text: string, only: string) {
-  const file = join(folder, `${name}.yaml`);
-  writeFileSync(file, text);
-  const { code, out } = await runCli([
-    'conform',
-    file,
-    '--verbose',
-    '--sim',
-    '--jobs',
-    '1',
-    '--only',
-    only,
-    '--out',
-    join(folder, name),
-  ]);
-  return `${code} ${out.replace(/\s+/g, ' ')}`;
-}
+// The first pair fills the pool of connections.
+const RACE = ['list', { book: 1 }].map((request) => ({ together: ['c1', 'c2'].map((client) => ({ client, do: request })) }));
 
 async function run(name: string, fields: object) {
   const file = join(folder, `${name}.yaml`);
   writeFileSync(file, JSON.stringify({ host: 'sim', given: ['login'], limits: { patience: '1s' }, ...fields }));
   const { out, err } = await runCli(['run', file, '--out', join(folder, name)]);
   const traffic = read(join(name, readdirSync(join(folder, name))[0]!, 'traffic.jsonl'));
-  return { file, out: out + err, traffic: traffic.trimEnd().split('\n') };
+  return { out: out + err, traffic: traffic.trimEnd().split('\n') };
 }
 
 test('the example has the same file', () => {
   expect(readRepositoryFile('examples/bookings/system.yaml')).toContain(SYSTEM);
 });
 
-testService(
-  'the file sends every request, the rules show a race, and psql sees the rows before and after it',
-  async () => {
-    writeFileSync(join(folder, 'with-rules.yaml'), SYSTEM_WITH_RULES);
-    const race = { together: ['c1', 'c2'].map((client) => ({ client, do: { book: 1 } })) };
-    // The first pair fills the pool of connections.
-    const steps = [
-      { together: ['c1', 'c2'].map((client) => ({ client, do: 'list' })) },
-      race,
-      { book: 2 },
-      'pay',
-      'cancel',
-    ];
-    const { file, out, traffic } = await run('race', { system: './with-rules.yaml', steps });
-    expect(out).toMatch(/^FAIL +rules\/no-seat-is-booked-twice.*SELECT id.*(INSERT INTO bookings.*){2}/s);
-    expect(traffic.join()).toMatch(/SET paid = true WHERE id = '?3.*DELETE FROM bookings WHERE id = '?3/);
+testService('the file sends every request, and the rules show a race', async () => {
+  writeFileSync(join(folder, 'with-rules.yaml'), SYSTEM_WITH_RULES);
+    const steps = [...RACE, { book: 2 }, 'pay', 'cancel'];
+  const { out, traffic } = await run('race', { system: './with-rules.yaml', steps });
+  expect(out).toMatch(/^FAIL +rules\/no-seat-is-booked-twice.*SELECT id.*(INSERT INTO bookings.*){2}/s);
+  expect(traffic.join()).toMatch(/SET paid = true WHERE id = '?3.*DELETE FROM bookings WHERE id = '?3/);
 
-    const [first, second] = traffic
-      .filter((line) => line.includes('INSERT INTO bookings'))
-      .map((line) => JSON.parse(line));
-    const psql = 'psql -Atc "SELECT count(*) FROM bookings"';
-    const countAt = (time: number) =>
-      runCli(['replay', file, '--at', `${time / 1e6}ms`, '--on', 'postgres1', '--exec', psql]);
-    const printing = (out: string) => expect.objectContaining({ out });
-    expect(await countAt(first.start)).toEqual(printing('0\n'));
-    expect(await countAt(Math.max(first.end, second.end))).toEqual(printing('2\n'));
-  },
-);
+});
 
-const [INIT, ...COMMANDS] = externalCommandsOf('docs/services.md');
-const FIRST_WITH_RULES = COMMANDS.findIndex(({ line }) => line.includes(' explore '));
+const COMMANDS = externalCommandsOf('docs/services.md');
+const [INIT, DRY_RUN, CONFORM, SAVE, RUN_SAVED, EXPLORE, REPLAY] = COMMANDS;
+const withFlags = (command: Command, flags: string) => ({ ...command, line: `${command.line} ${flags}` });
+
+test('the page has no further command', () => {
+  expect(COMMANDS).toHaveLength(7);
+});
 
 test('the first command writes a system file from a Compose file', async () => {
   const project = mkdtempSync(join(folder, 'compose-'));
@@ -107,21 +77,47 @@ test('the first command writes a system file from a Compose file', async () => {
   expect(readFileSync(join(project, 'system.yaml'), 'utf8')).toContain('use: postgres');
 });
 
-testService('the commands without rules find the race, and keep it', async () => {
-  await runCommands(COMMANDS.slice(0, FIRST_WITH_RULES), copyExample(folder, 'bookings'));
+testService('a dry run shows each reply and its writes, and no report says "passed"', async () => {
+  const project = copyExample(folder, 'bookings');
+  const formats = ['junit', 'csv', 'markdown', 'html'];
+  const flags = formats.map((format) => `--${format} dry.${format}`).join(' ');
+  const result = await checkoutShell(`${DRY_RUN.line} ${flags}`, project);
+  expectResult(DRY_RUN, result);
+  const text = result.out.replace(/\s+/g, ' ');
+  expect(text).toContain('cancel 204 DELETE bookings The comparison will not compare these values: IDs and tokens');
+  expect(text).toContain('equal runs: bookings.id The suite has 9 scenarios, which will take about');
+  // The page's style sheet has a color for a pass.
+  const reports = formats.map((format) =>
+    readFileSync(join(project, `dry.${format}`), 'utf8').replace(/<style>.*<\/style>/s, ''),
+  );
+  for (const report of [text, ...reports]) expect(report).not.toMatch(/\bpass/i);
+  expect(reports[0]).toContain('<skipped message="a dry run gives no verdict"/>');
+});
+
+testService('the commands without rules find the race, and keep it until a unique index fixes it', async () => {
+  const project = copyExample(folder, 'bookings');
+  // One run stands for both commands, because the second only adds flags for files.
+  expect(SAVE.line).toContain(CONFORM.line);
+  await runCommands([withFlags({ ...CONFORM, line: SAVE.line }, '--fail-fast --jobs 1'), RUN_SAVED], project);
+  replaceInFile(join(project, 'migrate.js'), 'seat int NOT NULL', 'seat int NOT NULL UNIQUE');
+  await runCommands([{ ...RUN_SAVED, code: 0 }], project);
 });
 
 testService('the commands with rules find it too, and open its database', async () => {
   const project = copyExample(folder, 'bookings');
   writeFileSync(join(project, 'system.yaml'), SYSTEM_WITH_RULES);
   writeFileSync(join(project, 'rules.mjs'), read('rules.mjs'));
-  await runCommands(COMMANDS.slice(FIRST_WITH_RULES), project);
+  // A scenario with the race replaces the generated ones, among which the search takes a minute.
+  const scenario = { system: './system.yaml', given: ['login'], limits: { patience: '1s' }, steps: RACE };
+  writeFileSync(join(project, 'race.yaml'), JSON.stringify(scenario));
+  const explore = { ...EXPLORE, line: EXPLORE.line.replace('system.yaml', 'race.yaml') };
+  await runCommands([withFlags(explore, '--jobs 1 --seeds 1 --shrink-timeout 1ms'), REPLAY], project);
 });
 
-const SUITES: [name: string, text: string, only: string, report: RegExp][] = [
-  ['no-token', SYSTEM.replace(/^requests.*/m, ''), 'book + book', /^3 .*log in first/],
-  ['wrong-path', SYSTEM.replace('POST /bookings', 'POST /boking'), 'book + book', /^3 .*no such route/],
-];
-
-for (const [name, text, only, report] of SUITES)
-  testService(`conform needs no rules: ${name}`, async () => expect(await conform(name, text, only)).toMatch(report));
+testService('a request without its token gets advice', async () => {
+  const file = join(folder, 'no-token.yaml');
+  writeFileSync(file, SYSTEM.replace(/^requests.*/m, ''));
+  const flags = ['--verbose', '--sim', '--jobs', '1', '--only', 'book + book', '--out', join(folder, 'no-token')];
+  const { code, out } = await runCli(['conform', file, ...flags]);
+  expect([code, out.replace(/\s+/g, ' ')]).toEqual([3, expect.stringContaining('log in first')]);
+});

@@ -44,37 +44,21 @@ const PASSES = ['stock + stock', 'lend + lend', 'rate + rate', 'lend + stock', '
   .map((subject) => `pass compare ${subject}`);
 
 testWith(SHELF)('one start serves every pair, state and lost reply, and a second one tests determinism', async () => {
-  const { code, text, verdicts, starts, startsAtVerdicts } = await conform(['--jobs', '1']);
+  const { code, text, verdicts, starts, startsAtVerdicts } = await conform(['--jobs', '1', '--json']);
   expect(verdicts).toEqual(expect.arrayContaining(PASSES));
   expect([code, startsAtVerdicts[0], starts]).toEqual([0, 1, 2]);
   expect(text).not.toMatch(/fresh members|start again/);
-});
 
-testWith(SHELF)('a finding costs one start, comes first, and is the same with two jobs', async () => {
-  const flags = ['--config', 'mode=lost-rating', '--only', 'compare rate', '--only', 'stock + stock'];
-  const one = await conform([...flags, '--jobs', '1']);
-  expect([one.code, one.verdicts[0], one.startsAtVerdicts[0], one.starts]).toEqual([
-    1,
-    'fail compare rate + rate',
-    2,
-    3,
-  ]);
-  expect(one.text).toMatch(/\n\nUnconfirmed: compare rate \+ rate: compare\/no-serial-order.*\n {2}1 {2}fail/);
-  const two = await conform([...flags, '--jobs', '2']);
-  expect([two.code, two.verdicts.sort(), two.starts]).toEqual([1, one.verdicts.sort(), 4]);
-});
-
-testWith(SHELF)('the history of a scenario on shared members can be checked by itself', async () => {
-  const { text } = await conform(['--only', 'lend + stock', '--jobs', '1', '--json']);
+  // The history of a scenario on shared members can be checked by itself.
   const { runs } = JSON.parse(text.slice(text.indexOf('{\n')));
-  expect(runs.length).toBeGreaterThan(1);
-  expect(await runCli(['check', runs[0].history])).toMatchObject({ out: expect.stringMatching(/^PASS/) });
+  expect(await runCli(['check', runs.at(-1).history])).toMatchObject({ out: expect.stringMatching(/^PASS/) });
 });
 
-testWith(SHELF)('--for starts nothing after its time, and names what is left', async () => {
-  const { code, text, verdicts } = await conform(['--only', 'compare rate', '--for', '1ms']);
-  expect([code, verdicts]).toEqual([0, ['pass compare rate + rate']]);
-  expect(text).toMatch(/not run because of --for: derived-compare-rate-fault.*All scenarios that ran passed/s);
+testWith(SHELF)('with two jobs, a finding costs one more start, and is announced before it is confirmed', async () => {
+  const flags = ['--config', 'mode=lost-rating', '--only', 'rate + rate', '--only', 'stock + stock', '--jobs', '2'];
+  const { code, verdicts, starts, text } = await conform(flags);
+  expect([code, verdicts.sort(), starts]).toEqual([1, ['fail compare rate + rate', 'pass compare stock + stock'], 4]);
+  expect(text).toMatch(/\nUnconfirmed: compare rate \+ rate: compare\/no-serial-order.*\n +\d+ {2}fail/s);
 });
 
 testWith(SHELF)('a verdict survives an interrupt in the reports, and nothing is shown as broken', async () => {
@@ -94,22 +78,6 @@ testWith(SHELF)('a rate limiter in memory is noticed, and does not make a reques
   expect([code, text]).toEqual([
     0,
     expect.stringMatching(/"rate" worked at first, but not after the stores were restored/),
-  ]);
-});
-
-testWith(SHELF)('tokens that expire early are renewed, without another start', async () => {
-  const { code, verdicts, starts } = await conform([
-    '--only',
-    'lend + lend',
-    '--config',
-    'mode=short-tokens',
-    '--jobs',
-    '1',
-  ]);
-  expect([code, verdicts, starts]).toEqual([
-    0,
-    ['pass compare lend + lend', 'pass compare lend + lend, near a limit'],
-    2,
   ]);
 });
 

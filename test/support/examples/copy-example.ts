@@ -20,9 +20,9 @@ export function replaceInFile(file: string, text: string, replacement: string): 
   );
 }
 
-/** `bug` is a switch of src/bugs.ts, or "no bug". A process builds the sources of a system only once, so each bug needs a copy. */
-export function copyTemplate(parent: string, template: 'http-service' | 'nats-service', bug: string): string {
+/** `bugs` are switches of src/bugs.ts. A process builds the sources of a system only once, so each variant needs a copy. */
+export function copyTemplate(parent: string, template: 'http-service' | 'nats-service', ...bugs: string[]): string {
   const folder = copyExample(parent, `templates/${template}`);
-  if (bug !== 'no bug') replaceInFile(join(folder, 'src/bugs.ts'), `${bug} = false`, `${bug} = true`);
+  for (const bug of bugs) replaceInFile(join(folder, 'src/bugs.ts'), `${bug} = false`, `${bug} = true`);
   return folder;
 }

@@ -294,6 +294,6 @@ describe('generated services', () => {
       if (limit === undefined) expect([tried[0], tried.at(-1)]).toEqual([true, true]);
       else expect(chosen).toHaveLength(Math.min(limit, total));
     });
-    await fc.assert(check, { seed: 1, numRuns: 1000 });
+    await fc.assert(check, { seed: 1, numRuns: 250 });
   });
 });

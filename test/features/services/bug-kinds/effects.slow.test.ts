@@ -1,9 +1,9 @@
 import { testKinds } from '../../../support/examples/bug-kinds.js';
 
-// Bugs that show only at a third party, or only if a write fails.
+// Cases that depend on what is done to a real server: a stub records its calls, and sequences are moved apart.
 
 testKinds([
   { name: 'double-charge', only: 'pay + pay' },
-  { name: 'charge-crash', only: '+ fault' },
-  { name: 'swallowed' },
+  { name: 'wrong-parent', only: 'order + order' },
+  { name: 'ok-invoice-number', only: 'invoice + invoice' },
 ]);

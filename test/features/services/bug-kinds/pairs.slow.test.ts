@@ -1,12 +1,9 @@
 import { testKinds } from '../../../support/examples/bug-kinds.js';
 
-// A plain race, and races that need swapped arguments, one idempotency key, a limit, an expired lock, or a GET that writes.
+// Bugs that only a special race shows: one with swapped arguments, near a limit, or with a cold cache.
 
 testKinds([
-  { name: 'lost-update', only: 'deposit + deposit' },
   { name: 'deadlock', only: 'transfer + transfer' },
-  { name: 'same-key' },
   { name: 'limit', only: 'near a limit' },
-  { name: 'expiring-lock', only: 'deposit + deposit' },
-  { name: 'get-writes' },
+  { name: 'cache-redis', only: 'reprice + show' },
 ]);

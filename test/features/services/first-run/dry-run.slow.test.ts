@@ -8,19 +8,6 @@ const locate = (name: string) => join(PACKAGE_ROOT, `test/features/services/firs
 const BOOKINGS = join(PACKAGE_ROOT, 'examples/bookings/system.yaml');
 const { out, testWith, conform } = useServices('simulated');
 
-testWith(BOOKINGS)('a dry run shows each reply and its writes, and no report says "passed"', async () => {
-  const files = ['junit', 'csv', 'markdown', 'html'].map((format) => [`--${format}`, join(out, `dry.${format}`)]);
-  const [code, text] = await conform(BOOKINGS, '--dry-run', '--json', ...files.flat());
-  expect(code).toBe(0);
-  expect(text).toContain('login (given) 200 {"token":"***"} INSERT sessions book 201 {"id":1} INSERT bookings');
-  expect(text).toContain('cancel 204 DELETE bookings The comparison will not compare these values: IDs and tokens');
-  expect(text).toContain('equal runs: bookings.id The suite has 9 scenarios, which will take about');
-  // The page's style sheet has a color for a pass.
-  const reports = files.map(([, file]) => readFileSync(file, 'utf8').replace(/<style>.*<\/style>/s, ''));
-  for (const report of [text, ...reports]) expect(report).not.toMatch(/\bpass/i);
-  expect(reports[0]).toContain('<skipped message="a dry run gives no verdict"/>');
-});
-
 testWith(BIKES)('a dry run lists what the comparison will leave out, with the reasons', async () => {
   const { code, out: json, err } = await runCli(['conform', BIKES, '--sim', '--dry-run', '--json', '--out', out]);
   const { paths, incomplete } = JSON.parse(json).dryRun.uncompared;
@@ -56,12 +43,12 @@ testWith(locate('system'))('an operation that did nothing gets its reply, the la
 testWith(locate('system'))('members that do not start break a dry run', async () => {
   expect(await conform(locate('health-check'), '--dry-run', '--config', 'mode=never-warm')).toEqual([
     4,
-    expect.stringMatching(/The dry run is incomplete: .*must answer GET \/health/),
+    expect.stringMatching(/The dry run is incomplete: .*must answer GET \/health \(ready\), but .* status 503/),
   ]);
 });
 
 testWith(locate('system'))('a whole suite prints the same rows first', async () => {
-  const [, text] = await conform(locate('without-given'));
+  const [, text] = await conform(locate('without-given'), '--first', '1');
   expect(text).toMatch(/^operation reply wrote lend 201 \{\} INCR loans 1 pass compare lend \+ lend/);
 });
 

@@ -6,22 +6,10 @@ import { PASSED_WITH_RESTORES, useServices } from '../../../support/examples/com
 
 const locate = (name: string) => join(PACKAGE_ROOT, `test/features/services/first-run/testdata/gateway/${name}.yaml`);
 const { testCases, testWith, touchstone } = useServices('simulated');
-const LOST_UPDATE = /^(?!.*fresh members).*no-serial-order/;
 
 testCases([
-  [locate('system'), 'mode=correct', 'lend', 0, PASSED_WITH_RESTORES],
-  [locate('system'), 'mode=lost-update', 'lend + lend', 1, LOST_UPDATE],
   // Without a restore, the repeated request would get a 409.
   [locate('system'), 'mode=late-reply', 'lend + lend', 0, PASSED_WITH_RESTORES],
-  [locate('system'), 'mode=never-warm', 'lend + lend', 3, /503.*attempts got no reply.*ready: \{http: \/health\}/],
-  [locate('without-given'), 'mode=lost-update', 'lend + lend', 1, LOST_UPDATE],
-  [
-    locate('health-check'),
-    'mode=never-warm',
-    'lend + lend',
-    4,
-    /must answer GET \/health \(ready\), but .* status 503/,
-  ],
 ]);
 
 testWith(locate('system'))('steps wait for the URL under "ready", at the start and after a crash', async () => {

@@ -90,28 +90,36 @@ describe.each(STORES)('$state', ({ state, version, start, socket, url, dump }) =
 
   testStore('a forwarder to a foreign server is refused before any write', () =>
     expectUnchanged(async (port) => {
-      const forwarder = { ...db, command: forwardTo(port) };
-      expect(await touchstone('conform', writeSystem(forwarder))).toEqual(REFUSED);
-      const migrated = writeSystem(forwarder, { migrate: `${VISIT_SERVICE} migrate` });
+      const migrated = writeSystem({ ...db, command: forwardTo(port) }, { migrate: `${VISIT_SERVICE} migrate` });
       expect(await touchstone('conform', migrated, '--dry-run')).toEqual(REFUSED);
-      const serviceFirst = writeSystem(forwarder, { startOrder: ['members', 'db'] });
-      expect(await touchstone('run', writeTrials(serviceFirst))).toEqual(REFUSED);
     }),
   );
 
-  testStore('so is one that never prints that it is ready', () =>
-    expectUnchanged(async (port) => {
-      const system = writeSystem({ ...db, command: forwardTo(port), ready: 'ready to accept' });
-      expect(await touchstone('run', writeTrials(system))).toEqual(REFUSED);
-    }),
-  );
+  // These do not depend on the kind of store.
+  if (state === 'redis') {
+    testStore('so is one in a suite, and one that starts after the service', () =>
+      expectUnchanged(async (port) => {
+        const forwarder = { ...db, command: forwardTo(port) };
+        expect(await touchstone('conform', writeSystem(forwarder))).toEqual(REFUSED);
+        const serviceFirst = writeSystem(forwarder, { startOrder: ['members', 'db'] });
+        expect(await touchstone('run', writeTrials(serviceFirst))).toEqual(REFUSED);
+      }),
+    );
 
-  testStore("so is a foreign server on the group's fixed port", () =>
-    expectUnchanged(async (port) => {
-      const system = writeSystem({ ...db, command: 'sleep 1000', ports: { db: port } });
-      expect(await touchstone('conform', system)).toEqual(REFUSED);
-    }),
-  );
+    testStore('so is one that never prints that it is ready', () =>
+      expectUnchanged(async (port) => {
+        const system = writeSystem({ ...db, command: forwardTo(port), ready: 'ready to accept' });
+        expect(await touchstone('run', writeTrials(system))).toEqual(REFUSED);
+      }),
+    );
+
+    testStore("so is a foreign server on the group's fixed port", () =>
+      expectUnchanged(async (port) => {
+        const system = writeSystem({ ...db, command: 'sleep 1000', ports: { db: port } });
+        expect(await touchstone('conform', system)).toEqual(REFUSED);
+      }),
+    );
+  }
 
   if (socket !== undefined) {
     // A namespace cuts a member off from this machine's ports, but not from its Unix sockets.
@@ -122,21 +130,21 @@ describe.each(STORES)('$state', ({ state, version, start, socket, url, dump }) =
       expectUnchanged(async (port) => expect(await touchstone('run', writeUnixSteps(port))).toEqual(REFUSED)),
     );
 
-    testUnlessMissing(missing, probeNativeLink())('the simulator keeps a member from that socket', () =>
-      expectUnchanged(async (port) => {
-        const result = await touchstone('run', writeUnixSteps(port), '--sim');
-        expect(result).toEqual([3, expect.stringContaining('no operation succeeded')]);
-      }),
-    );
+    if (state === 'redis')
+      testUnlessMissing(missing, probeNativeLink())('the simulator keeps a member from that socket', () =>
+        expectUnchanged(async (port) => {
+          const result = await touchstone('run', writeUnixSteps(port), '--sim');
+          expect(result).toEqual([3, expect.stringContaining('no operation succeeded')]);
+        }),
+      );
   }
 
-  const targets = [['a port', '{port.inner}'], ...(socket ? [['a Unix socket', socket('{port.inner}')]] : [])];
-  for (const [name, target] of targets)
-    testStore(`the member's own server works behind its forwarder to ${name}`, async () => {
-      const command = `(PORT={port.inner} SOCKETS=$PWD; ${start}) & ${forwardTo(target!)}`;
-      const system = writeSystem({ ...db, command, ports: ['db', 'inner'], nonRoot: true });
-      expect(await touchstone('run', writeTrials(system))).toEqual(PASSED);
-    });
+  testStore(`the member's own server works behind its forwarder to a ${socket ? 'Unix socket' : 'port'}`, async () => {
+    const target = socket?.('{port.inner}') ?? '{port.inner}';
+    const command = `(PORT={port.inner} SOCKETS=$PWD; ${start}) & ${forwardTo(target)}`;
+    const system = writeSystem({ ...db, command, ports: ['db', 'inner'], nonRoot: true });
+    expect(await touchstone('run', writeTrials(system))).toEqual(PASSED);
+  });
 });
 
 describe('a daemon', () => {
@@ -149,14 +157,14 @@ describe('a daemon', () => {
     const url = 'postgresql://postgres@{address.db}/later';
     const db = { state: 'postgres', url, install: INITDB, command, nonRoot: true, stopSignal: 'SIGTERM' };
     const migrate = `${SEARCH}; createdb -U postgres -h 127.0.0.1 -p {first db:{port.db}} later`;
-    expect(await touchstone('run', writeTrials(writeSystem(db, { migrate })))).toEqual(PASSED);
+    expect(await touchstone('run', writeSteps(writeSystem(db, { migrate })))).toEqual(PASSED);
   });
 
   testRedis("of Redis works, even outside the member's folder", async () => {
     const start = 'redis-server --bind 127.0.0.1 --port {port.db} --daemonize yes --dir / --save "" --pidfile $PWD/pid';
     const command = `${start}; ${stayUntilStopped('kill $(cat pid)')}`;
     const db = { state: 'redis', url: 'redis://{address.db}', command, stopSignal: 'SIGTERM' };
-    expect(await touchstone('run', writeTrials(writeSystem(db)))).toEqual(PASSED);
+    expect(await touchstone('run', writeSteps(writeSystem(db)))).toEqual(PASSED);
   });
 });
 

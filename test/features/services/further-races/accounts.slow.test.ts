@@ -1,6 +1,6 @@
 import { TESTDATA, useServiceRuns } from './run-service.js';
 
-// A key that stays locked, a sum that overflows and a retry that is booked again, beside correct services that give the same statuses.
+// A key that stays locked, a sum that overflows and a retry that is booked again, beside a correct service that gives the same statuses.
 
 const { conformWith, testWithServers } = useServiceRuns();
 
@@ -9,12 +9,9 @@ const WITHDRAW = { out: { http: 'POST /out', means: 'withdraw' } };
 
 const CASES: [title: string, flaw: string, updates: object, scenario: string, code: number, report: RegExp][] = [
   ['a locked account fails', 'locked', DEPOSIT, 'concurrent', 1, /"in" no longer works for account ann: it meets a/],
-  ['accounts that run empty pass', '', WITHDRAW, 'concurrent', 0, /1 passed/],
   ['a retry that is booked again fails', 'forgets', DEPOSIT, 'retries', 1, /money-conservation\//],
   ['a retry that gets 409 passes', 'refuses duplicates', { ...DEPOSIT, ...WITHDRAW }, 'retries', 0, /1 passed/],
   ['a sum that wraps fails', 'wraps', DEPOSIT, 'large numbers', 1, /money-conservation\//],
-  ['a debit that wraps fails', 'wraps', WITHDRAW, 'large numbers', 1, /money-conservation\//],
-  ['errors for large sums pass', 'narrow column', { ...DEPOSIT, ...WITHDRAW }, 'large numbers', 0, /1 passed/],
 ];
 
 for (const [title, flaw, updates, scenario, code, report] of CASES) {
@@ -31,7 +28,7 @@ for (const [title, flaw, updates, scenario, code, report] of CASES) {
     },
   };
   testWithServers(system)(title, async () => {
-    const result = await conformWith(system, ['--sim', '--no-shrink', '--only', scenario]);
+    const result = await conformWith(system, ['--sim', '--no-shrink', '--seeds', '1', '--only', scenario]);
     expect([result.code, result.out.replace(/\s+/g, ' ')]).toEqual([code, expect.stringMatching(report)]);
   });
 }

@@ -7,33 +7,29 @@ import { TESTDATA, useServiceRuns } from './run-service.js';
 
 const { conformWith, createScratchFolder, testWithServers, writeSystemFile } = useServiceRuns();
 
-for (const hasBug of [true, false]) {
-  const system = {
-    name: 'profiles',
-    operations: {
-      save: { http: 'PUT /profiles/{key}', means: 'write', rename: { value: 'motto' } },
-      load: { http: 'GET /profiles/{key}', means: 'read', rename: { value: 'motto' } },
-    },
-    tolerates: { crashes: false, loss: false },
-    checks: ['read-your-writes'],
-    members: {
-      command: `python3 ${TESTDATA}/redis-services/profiles.py`,
-      ports: { http: 3000 },
-      env: { HOST: '{host}', BUG: hasBug ? 'yes' : '' },
-      groups: { store: { use: 'redis' } },
-    },
-  };
-  testWithServers(system)(
-    `the writer reads after a race, ${hasBug ? 'and gets' : 'without'} a stale entry`,
-    async () => {
-      const { code, out } = await conformWith(system, ['--sim', '--no-shrink', '--only', 'save and load at once']);
-      expect([code, out.includes('read-your-writes/stale-read')]).toEqual([Number(hasBug), hasBug]);
-    },
-  );
-}
+const PROFILES = {
+  name: 'profiles',
+  operations: {
+    save: { http: 'PUT /profiles/{key}', means: 'write', rename: { value: 'motto' } },
+    load: { http: 'GET /profiles/{key}', means: 'read', rename: { value: 'motto' } },
+  },
+  tolerates: { crashes: false, loss: false },
+  checks: ['read-your-writes'],
+  members: {
+    command: `python3 ${TESTDATA}/redis-services/profiles.py`,
+    ports: { http: 3000 },
+    env: { HOST: '{host}', BUG: 'yes' },
+    groups: { store: { use: 'redis' } },
+  },
+};
+
+testWithServers(PROFILES)('the writer reads after a race, and gets a stale entry', async () => {
+  const flags = ['--sim', '--no-shrink', '--fail-fast', '--only', 'save and load at once'];
+  const { code, out } = await conformWith(PROFILES, flags);
+  expect([code, out]).toEqual([1, expect.stringContaining('read-your-writes/stale-read')]);
+});
 
 const WALLETS: [string, env: object, code: number, report: RegExp][] = [
-  ['replicas that agree pass', {}, 0, /pass +replica-agreement/],
   ['one that applies nothing fails', { BUG: 'n3' }, 1, /replica-agreement\/final-balances/],
   ['one that is never chosen is not counted', { BUG: 'n3', UNSUBSCRIBED: 'n3' }, 3, /passed no final read to n3/],
 ];

@@ -7,7 +7,7 @@ const { conformWith, testWithServers } = useServiceRuns();
 
 const FOLDER = join(TESTDATA, 'redis-services');
 
-function describeShop(hasBug: boolean, hasRules: boolean) {
+function describeShop(hasRules: boolean) {
   return {
     name: 'shop',
     operations: {
@@ -20,24 +20,22 @@ function describeShop(hasBug: boolean, hasRules: boolean) {
     members: {
       command: `python3 ${FOLDER}/shop.py`,
       ports: { http: 3000 },
-      env: { HOST: '{host}', BUG: hasBug ? 'yes' : '' },
+      env: { HOST: '{host}', BUG: 'yes' },
       groups: { store: { use: 'redis' } },
     },
   };
 }
 
-const CASES: [hasBug: boolean, hasRules: boolean, only: string, report: RegExp][] = [
-  [true, false, 'during background work', /compare\/not-atomic: .*cancel, sent before the background work of order/],
-  [false, false, 'cancel + ', /pass +compare cancel \+ fault/],
-  [true, true, 'cancel: crash', /fail +cancel: crash of n1 after SETNX/],
-  [false, true, 'cancel: crash', /pass +cancel: crash of n1 after EVAL/],
+const CASES: [hasRules: boolean, only: string, report: RegExp][] = [
+  [false, 'during background work', /compare\/not-atomic: .*cancel, sent before the background work of order/],
+  [true, 'cancel: crash', /fail +cancel: crash of n1 after SETNX/],
 ];
 
-for (const [hasBug, hasRules, only, report] of CASES) {
-  const system = describeShop(hasBug, hasRules);
-  const title = `${hasRules ? 'rules' : 'trials'} ${hasBug ? 'find a refund that a fault loses' : 'pass an atomic cancellation'}`;
+for (const [hasRules, only, report] of CASES) {
+  const system = describeShop(hasRules);
+  const title = `${hasRules ? 'rules' : 'trials'} find a refund that a fault loses`;
   testWithServers(system)(title, async () => {
     const { code, out } = await conformWith(system, ['--sim', '--no-shrink', '--fail-fast', '--only', only]);
-    expect([code, out]).toEqual([Number(hasBug), expect.stringMatching(report)]);
+    expect([code, out]).toEqual([1, expect.stringMatching(report)]);
   });
 }

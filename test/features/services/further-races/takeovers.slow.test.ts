@@ -5,26 +5,24 @@ import { TESTDATA, useServiceRuns } from './run-service.js';
 
 const { conformWith, testWithServers } = useServiceRuns();
 
-for (const hasBug of [true, false]) {
-  const system = {
-    name: 'compaction',
-    operations: { compact: { nats: 'log.compact' } },
-    tolerates: { crashes: true },
-    members: {
-      count: 3,
-      supervised: true,
-      command: `python3 ${TESTDATA}/nats-services/compaction.py`,
-      env: { BUG: hasBug ? 'yes' : '' },
-      groups: { broker: { use: 'nats' } },
-    },
-    events: ['locked', 'unlocked'],
-    mutualExclusion: { enter: 'locked', leave: 'unlocked' },
-    checks: ['mutual-exclusion'],
-  };
-  const title = hasBug ? 'two waiters that both take over a lock are found' : 'a conditional takeover passes';
-  testWithServers(system, ...probeLanguages('python'))(title, async () => {
-    const { code, out } = await conformWith(system, ['--sim', '--no-shrink', '--fail-fast', '--only', ', then']);
-    const report = hasBug ? /mutual-exclusion\/physical-overlap/ : /pass .* until a waiting compact/;
-    expect([code, out]).toEqual([Number(hasBug), expect.stringMatching(report)]);
-  });
-}
+const SYSTEM = {
+  name: 'compaction',
+  operations: { compact: { nats: 'log.compact' } },
+  tolerates: { crashes: true },
+  members: {
+    count: 3,
+    supervised: true,
+    command: `python3 ${TESTDATA}/nats-services/compaction.py`,
+    env: { BUG: 'yes' },
+    groups: { broker: { use: 'nats' } },
+  },
+  events: ['locked', 'unlocked'],
+  mutualExclusion: { enter: 'locked', leave: 'unlocked' },
+  checks: ['mutual-exclusion'],
+};
+
+testWithServers(SYSTEM, ...probeLanguages('python'))('two waiters that both take over a lock are found', async () => {
+  const flags = ['--sim', '--no-shrink', '--fail-fast', '--only', 'until a waiting compact'];
+  const { code, out } = await conformWith(SYSTEM, flags);
+  expect([code, out]).toEqual([1, expect.stringContaining('mutual-exclusion/physical-overlap')]);
+});

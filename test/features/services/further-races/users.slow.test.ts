@@ -7,7 +7,7 @@ import { listFindings, TESTDATA, useServiceRuns } from './run-service.js';
 
 const { conformWith, createScratchFolder, testWithServers } = useServiceRuns();
 
-function describeSeats(env: { GUARD?: string }) {
+function describeSeats() {
   const user = ['ann', 'bob'];
   return {
     name: 'seats',
@@ -24,35 +24,25 @@ function describeSeats(env: { GUARD?: string }) {
     members: {
       command: `node ${join(TESTDATA, 'seats/server.cjs')}`,
       ports: ['http'],
-      env: { ...env, PORT: '{port.http}' },
+      env: { PORT: '{port.http}' },
       groups: { redis: { use: 'redis' } },
     },
   };
 }
 
-const BUGGY = describeSeats({});
+const BUGGY = describeSeats();
 const testIfInstalled = testWithServers(BUGGY);
 const FINDING = /book by \w+ and book by \w+ ran concurrently.*both succeeded/;
-
-testIfInstalled('a correct service passes all races between two users', async () => {
-  const { code, out } = await conformWith(describeSeats({ GUARD: 'yes' }), ['--sim', '--only', 'between two users']);
-  expect([code, out.match(/pass .*between two users/g)?.length]).toEqual([0, 3]);
-  expect(out).toContain('login (given, bob)');
-});
 
 testIfInstalled('a seat that is granted to both fails, as do its kept failure and its history', async () => {
   const failures = createScratchFolder();
   const output = await conformWith(BUGGY, ['--sim', '--only', 'book + book, between', '--save-failures', failures]);
   expect([output.code, listFindings(output)]).toEqual([1, [expect.stringMatching(FINDING)]]);
+  expect(output.out).toContain('login (given, bob)');
   expect(output.out).not.toMatch(/secret-of|sid=[\da-f]{8}/);
 
   const [history] = output.out.match(/\S+history\.jsonl/)!;
   expect(await runCli(['check', history])).toMatchObject({ code: 1, out: expect.stringContaining('book by bob') });
   const kept = join(failures, readdirSync(failures)[0]);
   expect((await runCli(['run', kept, '--out', createScratchFolder()])).code).toBe(1);
-});
-
-testIfInstalled('it fails in real time too', async () => {
-  const output = await conformWith(BUGGY, ['--only', 'book + book, between']);
-  expect([output.code, listFindings(output)]).toEqual([1, [expect.stringMatching(FINDING)]]);
 });

@@ -18,6 +18,6 @@ const QUEUE = {
 
 testWithServers(QUEUE)('scripts and workloads wait for a service that warms up, also after a crash', async () => {
   const only = ['in turn', 'concurrent requests', 'pop: crash of n1 after LPOP'].flatMap((title) => ['--only', title]);
-  const { code, out } = await conformWith(QUEUE, ['--sim', ...only]);
+  const { code, out } = await conformWith(QUEUE, ['--sim', '--seeds', '1', ...only]);
   expect([code, out]).toEqual([0, expect.stringMatching(/pass +each update.*pass +concurrent.*pass +pop: crash/s)]);
 });

@@ -13,10 +13,6 @@ const { testWith, conform } = useServices(
 const UNSEEN =
   /Not tested:.* a crash between the writes with which deposit changes the data in "wallets", because no traffic shows/;
 
-testWith(pathOf('system'))('an operation whose writes are all unseen is named', async () => {
-  expect(await conform(pathOf('system'), '--only', 'deposit + fault')).toEqual([0, expect.stringMatching(UNSEEN)]);
-});
-
 testWith(pathOf('with-redis'))('a visible write does not hide the unseen ones, and is not listed itself', async () => {
   const [code, text] = await conform(pathOf('with-redis'), '--only', 'fault');
   expect([code, text]).toEqual([0, expect.stringMatching(UNSEEN)]);

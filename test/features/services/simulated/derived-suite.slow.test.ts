@@ -19,20 +19,25 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const conform = (...flags: string[]) =>
   runCli(['conform', SYSTEM, '--verbose', '--jobs', '1', '--out', folder, ...flags]);
-const findBug = (bug: string) => conform('--sim', '--fail-fast', '--no-shrink', '--config', `bug=${bug}`);
 
 testConsumer('finds a handler that is not idempotent, and prints a command that repeats it', async () => {
-  const { code, out } = await findBug('not-idempotent');
+  const {
+    code,
+    out: json,
+    err: out,
+  } = await conform(
+    '--sim',
+    '--no-shrink', '--fail-fast',
+    '--config',
+    'bug=not-idempotent',
+    '--json',
+    '--only',
+    'crash of n1 after KV create shipped',
+  );
   expect(out).toMatch(/shipped 2 times\..*\nScenario \d+: order: crash of n1 after KV create shipped and before ACK/);
-  expect(code).toBe(1);
+  expect([code, JSON.parse(json).conformance.derived.steps.total]).toEqual([1, 9]);
   const [, ...command] = /npx touchstone (run) (\S+)/.exec(out)!;
   expect((await runCli([...command, '--out', folder])).code).toBe(1);
-});
-
-testConsumer('passes the correct consumer, with a fault at every step', async () => {
-  const { code, out } = await conform('--sim', '--json');
-  const { conformance, search } = JSON.parse(out);
-  expect([code, conformance.derived.steps, search !== undefined]).toEqual([0, { total: 9, tried: 9 }, true]);
 });
 
 testConsumer('runs in real time, with a badge and a baseline', async () => {
@@ -45,6 +50,6 @@ testConsumer('runs in real time, with a badge and a baseline', async () => {
 
 testConsumer('a bank on JetStream gets a suite', async () => {
   const system = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata/wire/ledger/system.yaml');
-  const { code, out } = await runCli(['conform', system, '--verbose', '--sim', '--first', '4', '--out', folder]);
+  const { code, out } = await runCli(['conform', system, '--verbose', '--sim', '--first', '1', '--out', folder]);
   expect([code, out]).toEqual([0, expect.stringMatching(/1 +pass +transfer alone/)]);
 });

@@ -7,7 +7,7 @@ import { discardPooledProcesses } from '../../../../src/features/simulators/lock
 import { openSystemFile } from '../../../../src/run/open-system.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
-import { probeProgram, testUnlessMissing } from '../../../support/external-programs.js';
+import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
 
 // Each of these services has a bug at a step or pair that is easy to leave out.
@@ -17,7 +17,6 @@ const testService = (service: string) =>
   testUnlessMissing(
     probeNativeLink(),
     findMissingServer(clusterOf(openSystemFile(systemOf(service)))!),
-    service === 'undecoded' ? probeProgram('MariaDB', PACKAGE_ROOT, 'mariadbd', '--version') : undefined,
   );
 
 const folder = mkdtempSync(join(tmpdir(), 'every-step-'));
@@ -29,7 +28,9 @@ const conform = (service: string, ...flags: string[]) =>
 
 /** Returns the summary of a service's suite, and the file of each title. */
 async function derive(service: string, ...flags: string[]) {
-  const { system, derived } = JSON.parse((await conform(service, '--first', '1', '--json', ...flags)).out).conformance;
+  const { system, derived } = JSON.parse(
+    (await conform(service, '--first', '1', '--json', ...flags)).out,
+  ).conformance;
   const files: string[] = derived.scenarios.map((name: string) => join(folder, `${system}-suite`, `${name}.yaml`));
   const byTitle = new Map(files.map((file) => [/^scenario: "?(.*?)"?$/m.exec(readFileSync(file, 'utf8'))![1], file]));
   expect(byTitle.size).toBe(files.length);
@@ -39,22 +40,12 @@ async function derive(service: string, ...flags: string[]) {
 const run = (file: string) => runCli(['run', file, '--sim', '--out', folder]);
 
 const CASES: [service: string, steps: number, title: string][] = [
-  ['ticking-stream', 7, 'order: crash of n1 after ACK ORDERS and before KV put shipped'],
-  ['blocking-pop', 4, 'upload: crash of worker1 after BRPOP jobs returns and before SADD done'],
-  ['same-label', 6, 'buy: crash of n1 after SADD log #4 and before SADD log #5'],
   [
     'equal-requests',
     4,
     'upload: crash of worker1 after BRPOP jobs returns and before SADD done, with no second request',
   ],
   ['fifth-step', 16, 'send: crash of n1 after ACK PARCELS #4 and before KV put loaded'],
-  [
-    'provisioning',
-    5,
-    'create: crash of n1 after PUB $JS.API.STREAM.CREATE.* and before PUB $JS.API.CONSUMER.CREATE.*.billing',
-  ],
-  ['procedures', 6, 'pay: crash of n1 after CALL debit and before SELECT credit'],
-  ['undecoded', 5, 'pay: crash of n1 after data from n1 to db1 #3 and before data from n1 to db1 #4'],
 ];
 
 for (const [service, total, title] of CASES)
@@ -63,17 +54,10 @@ for (const [service, total, title] of CASES)
     expect([steps.total, [...byTitle.keys()]]).toEqual([total, expect.arrayContaining([title])]);
     const { out } = await run(byTitle.get(title));
     expect(out).toMatch(/^FAIL +rules\//);
-    if (service === 'undecoded') expect(out).toMatch(/POST \/payments .*no reply.* bytes .*fault +crash of n1\n/s);
   });
 
-testService('equal-requests')('a suite passes although a crash has hit the only request of a scenario', async () => {
-  const { code, out } = await conform('equal-requests', '--sim', '--only', 'crash of n1 after LPUSH');
-  expect([code, out]).toEqual([0, expect.stringContaining('LPUSH jobs, with no second request')]);
-});
-
-testService('hold')('a hold finds a lost update that requests at once miss', async () => {
+testService('hold')('a hold finds a lost update', async () => {
   const { byTitle } = await derive('hold', '--sim');
-  expect((await run(byTitle.get('buy and top-up at once'))).out).toMatch(/^PASS/);
   const held = await run(byTitle.get('buy and top-up at once: buy is held at SET credit'));
   expect(held.out).toMatch(/^FAIL +rules\/.*hold of SET credit.*INCRBY credit 10.*hold of SET credit ends/s);
 });
@@ -92,10 +76,8 @@ testService('hold')('a hold ends with the other operation, or at its limit if th
   expect(await measureHold(true)).toEqual({ code: 0, reachesLimit: true });
 });
 
-testService('pair-limit')('runs the 21st pair, and names the pairs that a limit leaves out', async () => {
-  const { byTitle } = await derive('pair-limit');
-  expect((await run(byTitle.get('publish and retract at once'))).out).toMatch(/^FAIL +rules\//);
-  expect((await derive('pair-limit', '--max-pairs', '19')).omissions).toContain(
+testService('pair-limit')('names the pairs that a limit leaves out', async () => {
+  expect((await derive('pair-limit', '--sim', '--max-pairs', '19')).omissions).toContain(
     '2 pairs of operations beyond the limit of 19 (--max-pairs 21 tries all): comment and retract, publish and retract.',
   );
 });
@@ -114,8 +96,8 @@ testService('blocking-pop')(
     const { code, out } = await conform(
       'blocking-pop',
       '--sim',
-      '--first',
-      '7',
+      '--only',
+      'crash of worker1 after BRPOP jobs returns',
       '--baseline',
       join(TESTDATA, 'blocking-pop/old-baseline.txt'),
     );

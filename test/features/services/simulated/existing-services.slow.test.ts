@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
@@ -9,6 +9,7 @@ import { findNativeLink } from '../../../../src/features/simulators/native/build
 import { openSystemFile } from '../../../../src/run/open-system.js';
 import { compiledEntry, PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
+import { payFrom } from '../../../support/examples/compared-services.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
 
@@ -64,13 +65,8 @@ testService('a kept database gives the same history, until a file that the schem
   }
   const root = join(cache, 'touchstone', 'installations');
   const listWriteTimes = () => readdirSync(root).map((name) => statSync(join(root, name, 'install')).mtimeMs);
-  // This file makes the cache unusable.
-  mkdirSync(dirname(root), { mode: 0o700 });
-  writeFileSync(root, '');
   const { files } = simulate();
   expect(files.join()).toMatch(/random=0\.\d+/);
-  rmSync(root);
-  expect(simulate().files).toEqual(files);
   const writeTimes = listWriteTimes();
   expect(writeTimes).toHaveLength(2);
   expect(simulate().files).toEqual(files);
@@ -152,28 +148,23 @@ for (const host of ['sim', 'nats'])
     );
   });
 
-for (const [mode, only, text] of [
-  ['exits', 'pay + fault', /n1 exited and was restarted/],
-  ['cached', 'compare', /each trial got fresh members/],
-] as [string, string, RegExp][])
-  testService(`the comparison of a migrated and supervised service passes in the mode ${mode}`, async () => {
-    const redis = 'redis-cli -u $REDIS_URL';
-    const system = write('system.yaml', {
-      name: 'wallet',
-      adapter: join(DATA, 'compare/wallet/adapter.mjs'),
-      operations: { pay: {} },
-      tolerates: { crashes: true, loss: true },
-      limits: { patience: '10s' },
-      members: {
-        ports: ['http'],
-        env: { PORT: '{port.http}', MODE: mode },
-        supervised: true,
-        migrate: `${redis} INCR migrations`,
-        command: `[ $(${redis} GET migrations) = 1 ] && exec node ${DATA}/compare/wallet/app.cjs`,
-        groups: { store: { use: 'redis', user: 'app', password: 'app', database: 2 } },
-      },
-    });
-    const output = await report('conform', system, '--verbose', '--sim', '--jobs', '1', '--only', only);
-    expect(output).toMatch(text);
-    expect(output).toMatch(/All scenarios (that ran )?passed/);
+testService('fresh members of a supervised service get a store that is migrated once', async () => {
+  const redis = 'redis-cli -u $REDIS_URL';
+  const system = write('system.yaml', {
+    name: 'wallet',
+    adapter: join(DATA, 'compare/wallet/adapter.mjs'),
+    operations: { pay: {} },
+    tolerates: { crashes: true, loss: true },
+    limits: { patience: '10s' },
+    members: {
+      ports: ['http'],
+      env: { PORT: '{port.http}', MODE: 'cached' },
+      supervised: true,
+      migrate: `${redis} INCR migrations`,
+      command: `[ $(${redis} GET migrations) = 1 ] && exec node ${DATA}/compare/wallet/app.cjs`,
+      groups: { store: { use: 'redis', user: 'app', password: 'app', database: 2 } },
+    },
   });
+  const trials = { races: [[payFrom('c1'), payFrom('c2')]], wait: '100ms', fresh: true };
+  expect(await report('run', write('scenario.yaml', { system, trials }), '--sim')).toMatch(/^PASS/);
+});

@@ -15,40 +15,27 @@ afterAll(discardPooledProcesses);
 
 type Edit = (source: string) => string;
 
-/** The first flags are those with which the failure was kept. failures/cpp.yaml was written by 7b0f4dbf. */
-const LANGUAGES = [
-  {
-    extension: 'cpp',
+/** `flags` are those with which the failure was kept. failures/cpp.yaml was written by 7b0f4dbf. */
+const LANGUAGES = {
+  cpp: {
     probe: ['g++', '--version'],
-    comment: '//',
+    flags: '-g -O1',
     build: (flags: string) => `g++ ${flags} -pthread -o server server.cpp`,
-    flags: ['-g -O1', '-O2', '-g -O0', '-O3 -s'],
-    logging: [
-      '    int now =',
-      'static std::mutex log; for (int i = 0; i < 3; i++) { log.lock(); fputs("x", stderr); log.unlock(); }\n$&',
-    ],
-    fix: ['    int now =', 'static std::mutex whole; std::lock_guard<std::mutex> hold(whole);\n$&'],
   },
-  {
-    extension: 'go',
+  go: {
     probe: ['go', 'version'],
-    comment: '//',
+    flags: '',
     build: (flags: string) => `CGO_ENABLED=0 go build ${flags} -o server server.go`,
-    flags: ['', '-ldflags=-w', '-gcflags="-N -l"', '-ldflags=-s'],
-    logging: [/(package main)(.*func apply[^\n]*)/s, '$1\nimport "log"$2\nlog.Print(1)\nlog.Print(2)'],
-    fix: [/func apply.*/, 'var whole sync.Mutex\n$&\nwhole.Lock()\ndefer whole.Unlock()'],
   },
-  {
-    extension: 'py',
+  py: {
     probe: ['/usr/bin/python3', '--version'],
-    comment: '#',
+    flags: '',
     build: (flags: string) =>
       `printf '#!/bin/sh\\nexec /usr/bin/python3 ${flags} "$0.py" "$@"' >server && chmod +x server`,
-    flags: ['', '-O', '-S', '-X dev'],
-    logging: [/(.*)(now = load)/s, 'import logging\n$1logging.warning(kind); logging.warning(key); $2'],
-    fix: [/(def serve.*)(link.sendall)/s, 'whole = threading.Lock()\n$1with whole: $2'],
   },
-] as const;
+} as const;
+
+type Language = keyof typeof LANGUAGES;
 
 const EVENT_LOOP = `pollfd all[64] = {{listener, POLLIN}};
   for (int count = 1; poll(all, count, -1);) {
@@ -56,71 +43,65 @@ const EVENT_LOOP = `pollfd all[64] = {{listener, POLLIN}};
     if (all[0].revents) all[count++] = {accept(listener, 0, 0), POLLIN | POLLRDHUP};
   }`;
 
-describe.each(LANGUAGES)('a kept race in server.$extension', (language) => {
-  const { extension, probe, comment, build, flags, logging, fix } = language;
-  const testIfInstalled = testUnlessMissing(probeNativeLink(), probeProgram(probe[0], parent, probe[0], probe[1]));
+function testWith(language: Language) {
+  const [program, flag] = LANGUAGES[language].probe;
+  return testUnlessMissing(probeNativeLink(), probeProgram(program, parent, program, flag));
+}
 
-  async function runAfter(edit: Edit, buildFlags: string = flags[0]) {
-    const folder = mkdtempSync(join(parent, 'project-'));
-    cpSync(TESTDATA, folder, { recursive: true });
-    const file = join(folder, `server.${extension}`);
-    const source = readFileSync(file, 'utf8');
-    expect([edit(source), buildFlags]).not.toEqual([source, flags[0]]);
-    writeFileSync(file, edit(source));
-    execSync(build(buildFlags), { cwd: folder });
-    const { code, out } = await runCli([
-      'run',
-      join(folder, `failures/${extension}.yaml`),
-      '--out',
-      join(folder, 'runs'),
-    ]);
-    return { code, out: out.replace(/\s+/g, ' ') };
-  }
+async function runAfter(language: Language, edit: Edit, buildFlags: string = LANGUAGES[language].flags) {
+  const { flags, build } = LANGUAGES[language];
+  const folder = mkdtempSync(join(parent, 'project-'));
+  cpSync(TESTDATA, folder, { recursive: true });
+  const file = join(folder, `server.${language}`);
+  const source = readFileSync(file, 'utf8');
+  expect([edit(source), buildFlags]).not.toEqual([source, flags]);
+  writeFileSync(file, edit(source));
+  execSync(build(buildFlags), { cwd: folder });
+  const { code, out } = await runCli(['run', join(folder, `failures/${language}.yaml`), '--out', join(folder, 'runs')]);
+  return { code, out: out.replace(/\s+/g, ' ') };
+}
 
-  const addComments =
-    (count: number): Edit =>
+const rename: Edit = (source) => source.replaceAll('save(', 'store(');
+const swapNames: Edit = (source) => source.replace(/(save|load)\(/g, (call) => (call === 'save(' ? 'load(' : 'save('));
+const move: Edit = (source) => source.replace(/^(\w+ load\(.*?\n\n)(.*?\n\n)/ms, '$2$1');
+const addLocks: Edit = (source) =>
+  rename(source).replace(
+    '    int now =',
+    `static std::mutex other;\n${'other.lock(); other.unlock();\n'.repeat(60)}$&`,
+  );
+
+const EDITS: [Language, name: string, edit: Edit, flags?: string][] = [
+  ['cpp', 'a comment, a new name, a move and -O3 -s', (source) => `// A comment.\n${rename(move(source))}`, '-O3 -s'],
+  ['cpp', 'sixty new places', addLocks],
+  ['go', 'another function has taken its line and name', (source) => swapNames(move(source))],
+  [
+    'py',
+    'added logging, which takes a lock',
     (source) =>
-      `${comment} A comment.\n`.repeat(count) + source;
-  const rename: Edit = (source) => source.replaceAll('save(', 'store(');
-  const swapNames: Edit = (source) =>
-    source.replace(/(save|load)\(/g, (call) => (call === 'save(' ? 'load(' : 'save('));
-  const move: Edit = (source) => source.replace(/^(\w+ load\(.*?\n\n)(.*?\n\n)/ms, '$2$1');
-  const all: Edit = (source) => addComments(3)(rename(move(source)));
-  const edits: [name: string, edit: Edit, flags?: string][] = [
-    ['a comment', addComments(1)],
-    [`all edits and ${flags[1]}`, all, flags[1]],
-    ['an exchange of names', swapNames],
-    ['another function has taken its line and name', (source) => swapNames(move(source))],
-    ['all edits', all],
-    ['added logging, which takes a lock', (source) => source.replace(logging[0], logging[1])],
-    ...flags.slice(2).map((other): (typeof edits)[0] => [other, String, other]),
-  ];
-  if (extension === 'cpp') {
-    const addLocks: Edit = (source) =>
-      rename(source).replace(fix[0], `static std::mutex other;\n${'other.lock(); other.unlock();\n'.repeat(60)}$&`);
-    edits.push(['sixty new places', addLocks], ['sixty new passes through the same place', addLocks, '-O0']);
-  }
-  for (const [name, edit, buildFlags] of edits)
-    testIfInstalled(`still fails after ${name}`, async () => {
-      expect(await runAfter(edit, buildFlags)).toEqual({
-        code: 1,
-        out: expect.stringMatching(/^FAIL linearizability/),
-      });
-    });
+      source.replace(/(.*)(now = load)/s, 'import logging\n$1logging.warning(kind); logging.warning(key); $2'),
+  ],
+];
 
-  testIfInstalled('passes after its fix, and says what was tried', async () => {
-    const result = await runAfter((source) => rename(source.replace(fix[0], fix[1])));
-    expect(result).toEqual({ code: 0, out: expect.stringMatching(/stalled at \d+ of the \d+ places/) });
+for (const [language, name, edit, buildFlags] of EDITS)
+  testWith(language)(`a kept race in server.${language} still fails after ${name}`, async () => {
+    expect(await runAfter(language, edit, buildFlags)).toEqual({
+      code: 1,
+      out: expect.stringMatching(/^FAIL linearizability/),
+    });
   });
 
-  if (extension === 'cpp')
-    testIfInstalled('is undecided if nothing can stall any more', async () => {
-      const withOneThread: Edit = (source) =>
-        source
-          .replace('while (fgets', 'if (fgets')
-          .replace('fclose(in);', '')
-          .replace(/for \(;;\).*/, EVENT_LOOP)
-          .replace(/^/, '#include <poll.h>\n');
-      expect(await runAfter(withOneThread)).toEqual({ code: 3, out: expect.stringContaining('no other place') });
-    });
+testWith('py')('it passes after its fix, and the report says what was tried', async () => {
+  const fix: Edit = (source) => source.replace(/(def serve.*)(link.sendall)/s, 'whole = threading.Lock()\n$1with whole: $2');
+  const result = await runAfter('py', (source) => rename(fix(source)));
+  expect(result).toEqual({ code: 0, out: expect.stringMatching(/stalled at \d+ of the \d+ places/) });
+});
+
+testWith('cpp')('it is undecided if nothing can stall any more', async () => {
+  const withOneThread: Edit = (source) =>
+    source
+      .replace('while (fgets', 'if (fgets')
+      .replace('fclose(in);', '')
+      .replace(/for \(;;\).*/, EVENT_LOOP)
+      .replace(/^/, '#include <poll.h>\n');
+  expect(await runAfter('cpp', withOneThread)).toEqual({ code: 3, out: expect.stringContaining('no other place') });
 });

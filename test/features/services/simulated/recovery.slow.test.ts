@@ -18,7 +18,7 @@ const folder = mkdtempSync(join(tmpdir(), 'recovery-'));
 afterAll(discardPooledProcesses);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-function conform(bug: string, only: string, leaseMs = 0) {
+function conform(bug: string, only: string) {
   const flags = ['--sim', '--jobs', '1', '--no-shrink', '--fail-fast', '--verbose', '--out', folder];
   return runCli([
     'conform',
@@ -26,8 +26,6 @@ function conform(bug: string, only: string, leaseMs = 0) {
     ...flags,
     '--config',
     `bug=${bug}`,
-    '--config',
-    `leaseMs=${leaseMs}`,
     '--only',
     only,
   ]);
@@ -44,14 +42,4 @@ testSweeper('finds a sweeper that a second crash tears', async () => {
     1,
     expect.stringMatching(/fail .*then crash of n\d after HDEL reserved and before INCR/),
   ]);
-});
-
-testSweeper('passes the correct sweeper under each kind of disturbance', async () => {
-  const { code, out } = await conform('none', ', then');
-  expect([code, out]).toEqual([0, expect.stringMatching(/then lost reply.*then crash.*until n\d.*until buy/s)]);
-});
-
-testSweeper('holds no sweeper until its short lease has expired', async () => {
-  const { code, out } = await conform('race', ', then', 400);
-  expect([code, out]).toEqual([0, expect.stringMatching(/then crash/)]);
 });

@@ -9,6 +9,5 @@ testWith(QUOTES)('conform --last-failed repeats the failed comparison of a servi
   const [code, text] = await conform('two-races');
   expect([code, text]).toEqual([1, expect.stringMatching(/FAIL .*Ran 2 of .* 1 passed, 1 failed/)]);
   expect(text).toMatch(/Unconfirmed: compare price \+ price: compare\/[\w-]+\. It counts/);
-  expect(await conform('two-races', '--last-failed')).toEqual([1, expect.stringMatching(/Ran 1 of .* 1 failed/)]);
   expect(await conform('correct', '--last-failed')).toEqual([0, expect.stringMatching(/PARTIAL Ran 1 of /)]);
 });

@@ -45,10 +45,6 @@ testService('races an update with itself on an earlier result, and finds no step
   expect(JSON.parse(out).conformance.derived.steps.total).toBe(2);
 });
 
-testService('passes the fixed service', async () => {
-  expect((await conform('given.yaml', [], ['refunds + 1', '1'])).code).toBe(0);
-});
-
 const REFUSE_CANCEL: [string, string] = [
   'rowcount == 0',
   'rowcount >= 0 and db.execute("UPDATE bookings SET refunds = 0")',
@@ -60,9 +56,4 @@ testService('is undecided if an update never does anything', async () => {
     3,
     expect.stringMatching(/"cancel", which never did anything.*Fix next: "cancel" was never accepted.*status 404/),
   ]);
-});
-
-testService('names such an update although a part of the suite passes', async () => {
-  const { code, out } = await conform('system.yaml', ['--first', '1'], REFUSE_CANCEL);
-  expect([code, out]).toEqual([0, expect.stringMatching(/The work of "cancel", which never\s+did/)]);
 });

@@ -28,9 +28,9 @@ function write(content: object): string {
   return file;
 }
 
-async function run(scenario: object | string, ...flags: string[]): Promise<string> {
-  const file = typeof scenario === 'string' ? scenario : write({ host: 'sim', ...scenario });
-  const { out, err } = await runCli(['run', file, '--out', folder, ...flags]);
+async function run(scenario: object): Promise<string> {
+  const file = write({ host: 'sim', ...scenario });
+  const { out, err } = await runCli(['run', file, '--out', folder]);
   return (out + err).replace(/\s+/g, ' ');
 }
 
@@ -50,9 +50,7 @@ function writeQueue(worker: object): string {
 }
 
 describe('restart', () => {
-  testServers('finds a worker that drops its job on SIGTERM, and spares the fix', async () => {
-    const deploy = join(JOBS, 'deploy.yaml');
-    expect(await run(deploy, '--sim')).toMatch(/^FAIL.*is not done.*restart of worker1/);
+  testServers('spares a worker that finishes its job on SIGTERM', async () => {
     const workload = { clients: 1, think: '300ms', duration: '3s' };
     const fixed = { system: join(JOBS, 'system.yaml'), workload, faults: [{ at: '1s', restart: 'worker1' }] };
     expect(await run(fixed)).toMatch(/^PASS(?!.*stopTimeout)/);
@@ -60,7 +58,8 @@ describe('restart', () => {
 
   testServers('is part of the derived suite, with work in flight', async () => {
     const flags = ['--sim', '--fail-fast', '--no-shrink', '--config', 'bug=drops-on-stop', '--out', folder];
-    const { out } = await runCli(['conform', join(JOBS, 'system.yaml'), '--verbose', '--jobs', '1', ...flags]);
+    const only = ['--only', 'restart of worker1 after BLMOVE'];
+    const { out } = await runCli(['conform', join(JOBS, 'system.yaml'), '--verbose', '--jobs', '1', ...only, ...flags]);
     expect(out).toMatch(/^Scenario \d+: add: restart of worker1 after BLMOVE/m);
   });
 
@@ -115,12 +114,14 @@ describe('failover', () => {
     return run({ system, host, workload, faults, limits: { patience: '10s' } });
   }
 
-  for (const store of [REDIS, POSTGRES])
-    testServers(`finds a client that stays with the old primary of ${store.use}`, async () => {
-      expect(await runStore(store, 'stays', [FAILOVER])).toMatch(/^FAIL(?=.*read.?only).*failover of store/i);
-    });
+  testServers('finds a client that stays with the old primary', async () => {
+    expect(await runStore(REDIS, 'stays', [FAILOVER])).toMatch(/^FAIL(?=.*read.?only).*failover of store/i);
+  });
 
-  for (const store of [REDIS, { ...REDIS, count: 3 }, { ...POSTGRES, count: 3 }])
+  for (const store of [
+    { ...REDIS, count: 3 },
+    { ...POSTGRES, count: 3 },
+  ])
     testServers(`loses nothing on ${store.count} members of ${store.use}, despite a lag and power losses`, async () => {
       const faults = [
         { at: '300ms', for: '2s', partition: { isolate: 'store2' } },

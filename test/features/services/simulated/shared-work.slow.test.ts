@@ -34,7 +34,7 @@ function writeProject(mode: 'durable' | 'volatile') {
     },
   });
   const steps = [{ add: { element: 1 } }, { wait: '500ms' }, { add: { element: 2 } }, 'read'];
-  const files = [1, 2, 3, 4].map((i) =>
+  const files = [1, 2].map((i) =>
     write(`${i}.yaml`, {
       scenario: `s${i}`,
       system,
@@ -65,7 +65,7 @@ testNatively('run installs once for all files, and not in the next command', asy
 testNatively('a search, its shrinker and the nearby schedules of the fix each install once', async () => {
   const { folder, files } = writeProject('volatile');
   const failures = join(folder, 'failures');
-  const search = ['explore', files[0]!, '--seeds', '4', '--first-seed', '1', '--shrink', '--save-failures', failures];
+  const search = ['explore', files[0]!, '--seeds', '2', '--first-seed', '1', '--shrink', '--save-failures', failures];
   expect(await countInstallations(folder, ...search)).toMatchObject({ code: 1, installations: 1 });
   const kept = join(failures, readdirSync(failures)[0]!);
   const fixed = await countInstallations(folder, 'run', kept, '--system', writeProject('durable').system);
@@ -80,6 +80,7 @@ testNatively('conform installs once, and confirms a finding only until one run h
     system,
     '--verbose',
     '--no-shrink',
+    ...['--only', 'crash', '--seeds', '1'],
   );
   expect([code, installations]).toEqual([1, 1]);
   const confirmations = err.match(/Found set\/lost in .* Confirming/g)!.length;

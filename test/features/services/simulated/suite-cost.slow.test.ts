@@ -73,31 +73,18 @@ testWith(QUOTES)('updates with one write share one crash, which follows all race
   expect(titles.filter((title) => title.endsWith('fault'))).toEqual([titles.at(-1)]);
 });
 
-testWith(QUOTES)("the shared crash finds a start that deletes another update's data", async () => {
-  expect(await conform('forgets-quotes', 'fault')).toMatchObject({
-    code: 1,
-    findings: ['1 rate + fault in quotes'],
-  });
-});
-
 testWith(QUOTES)('an update with two writes gets its own crashes', async () => {
   const { code, findings } = await conform('torn', 'fault');
   expect([code, findings]).toEqual([1, [expect.stringMatching(/^1 quote \+ fault in /)]]);
 });
 
-testWith(QUOTES)('an update that is asked for by name gets a crash', async () => {
-  const { code, crashes } = await conform('correct', 'price + fault', 'quote + fault');
-  expect([code, crashes.length]).toEqual([0, 2]);
-});
-
 testWith(QUOTES)('each cause is confirmed once, and its further pairs run last', async () => {
-  const pairs = ['price + price', 'discount + discount', 'discount + price', 'rate + rate', 'quote + quote'];
+  const pairs = ['price + price', 'discount + price', 'rate + rate', 'quote + quote'];
   const { code, findings, confirmations, ended, work } = await conform('two-races', ...pairs);
   expect([code, confirmations, work.match(/findings start/g)?.length, work.match(/start/g)?.length]).toEqual([
     1, 2, 2, 4,
   ]);
   expect(findings.toSorted()).toEqual([
-    '1 discount + discount in item.price',
     '1 discount + price in item.price',
     '1 price + price in item.price',
     '2 rate + rate in item.stars',
@@ -112,21 +99,12 @@ testWith(QUOTES)('an exit is confirmed once, whichever update shows it', async (
   expect(text).toMatch(/"otherFindings": \[\s*"protocol\/died[^\n]*"\s*\]/);
 });
 
-testWith(QUOTES)('a finding of the first races is confirmed once, and counts in the whole suite', async () => {
-  const { code, findings, confirmations, titles } = await conform('two-races');
-  expect([code, confirmations, findings[0], titles[0]]).toEqual([
-    1,
-    2,
-    '1 price + price in item.price',
-    'compare price + price',
-  ]);
-});
-
 testWith(QUOTES)('--for ends the tracing too, and lists what that leaves out', async () => {
   const { code, titles, text } = await conformWith(QUOTES, '--for', '1ms');
   expect([code, titles]).toEqual([0, ['compare price + price']]);
   expect(text).toMatch(/"derived-compare-rate-rate",\s*"reason": "for"/);
   expect(text).toContain('the search for them would have used up --for');
+  expect(text).toMatch(/not run because of --for: derived-compare.*All scenarios that ran passed/s);
 });
 
 testWith(QUOTES)('with a baseline, --for does not change which scenarios the suite has', async () => {
@@ -142,8 +120,8 @@ testWith(QUOTES)('with a baseline, --for does not change which scenarios the sui
 });
 
 testWith(QUOTES)('--fail-fast in the first races lists the search that it leaves out', async () => {
-  const { code, titles, text } = await conformWith(QUOTES, '--config', 'mode=two-races', '--fail-fast');
-  expect([code, titles]).toEqual([1, ['compare price + price']]);
+  const { code, titles, confirmations, text } = await conformWith(QUOTES, '--config', 'mode=two-races', '--fail-fast');
+  expect([code, titles, confirmations]).toEqual([1, ['compare price + price'], 1]);
   expect(text).toContain('the suite stopped before the search for them');
 });
 

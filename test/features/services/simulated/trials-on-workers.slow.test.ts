@@ -8,7 +8,7 @@ import { MISSING_NATS_SERVER, startJetStream } from '../../../support/nats/jetst
 const { out, touchstone, testWith } = useServices('simulated', MISSING_NATS_SERVER);
 afterAll(killCliProcesses);
 
-testWith(SHELF)('workers divide the trials of a suite, and give the verdicts of one job', async () => {
+testWith(SHELF)('workers divide the trials of a suite, and confirm its finding', async () => {
   // A worker takes the configuration of members only from its own system file.
   const system = join(out, 'shelf/system.yaml');
   cpSync(dirname(SHELF), dirname(system), { recursive: true });
@@ -17,14 +17,13 @@ testWith(SHELF)('workers divide the trials of a suite, and give the verdicts of 
   const servers = await startJetStream();
   try {
     await startCliProcess(['worker', servers.url, '--jobs', '2', '--system', system]).waitFor(/Waiting for jobs/);
-    async function listVerdicts(...flags: string[]) {
-      const [code, text] = await touchstone('conform', system, '--verbose', ...flags);
-      expect([code, text]).toEqual([1, expect.stringContaining('1 finding in stars.value')]);
-      return text.match(/\d+ (?:pass|fail|unknown|broken) compare \S+ \+ [^\s,]+/g)?.sort();
-    }
-    const local = await listVerdicts('--jobs', '1');
-    expect(local).toContain('1 fail compare rate + rate');
-    expect(await listVerdicts('--workers', servers.url)).toEqual(local);
+    const only = ['--only', 'rate + rate', '--only', 'stock + stock'];
+    const [code, text] = await touchstone('conform', system, '--verbose', '--workers', servers.url, ...only);
+    expect([code, text]).toEqual([1, expect.stringContaining('1 finding in stars.value')]);
+    expect(text.match(/(?<=\d )(?:pass|fail|unknown|broken) compare \S+ \+ [^\s,]+/g)?.sort()).toEqual([
+      'fail compare rate + rate',
+      'pass compare stock + stock',
+    ]);
   } finally {
     await servers.stop();
   }

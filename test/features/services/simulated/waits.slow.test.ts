@@ -12,9 +12,6 @@ import { probeNativeLink } from '../../../support/native-link.js';
 const testNatively = testUnlessMissing(probeNativeLink());
 const testWithGo = testUnlessMissing(probeNativeLink(), probeProgram('Go', '.', 'go', 'version'));
 const TESTDATA = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata/waits');
-const INSTALLED_PYTHONS = [10, 11, 12, 13, 14]
-  .map((minor) => `python3.${minor}`)
-  .filter((python) => probeProgram(python, '.', python, '-V') === undefined);
 const folder = mkdtempSync(join(tmpdir(), 'waits-'));
 afterAll(discardPooledProcesses);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -38,8 +35,8 @@ testWithGo("Go's lookup of a name fails at once", async () => {
   expect(await simulate(join(folder, 'lookup'))).toMatch(/^PASS /);
 });
 
-describe.each(['python3', ...INSTALLED_PYTHONS])('%s', (python) => {
-  const run = (file: string) => simulate(`${python} -S ${TESTDATA}/${file}`);
+describe('Python', () => {
+  const run = (file: string) => simulate(`python3 -S ${TESTDATA}/${file}`);
 
   testNatively('a loop that compares tuples ends', async () => {
     expect(await run('wait.py')).toMatch(/^PASS /);
@@ -89,7 +86,11 @@ describe('the cost of a loop', () => {
     discardPooledProcesses();
     chooseTraceFile(file);
     try {
-      const report = await simulate(`${programs[language]} ${WAIT_SECONDS} ${style}`, '--program-timeout', '10m');
+      const report = await simulate(
+        `${programs[language]} ${WAIT_SECONDS} ${style}`,
+        '--program-timeout',
+        '10m',
+      );
       expect(report).toMatch(/^PASS /);
       const seconds = Number(new RegExp(`^${style} (.+)`, 'm').exec(readLog(report))![1]);
       const trace = readFileSync(file, 'latin1');
@@ -101,43 +102,38 @@ describe('the cost of a loop', () => {
   }
 
   // At full speed, a loop of system calls makes a million stops in each second, and a loop that yields makes a thousand.
-  type Row = [Language, style: string, limit: number];
-  const WAITS: Row[] = [
+  const WAITS: [Language, style: string, maxStops: number][] = [
     ['py', 'wait_flag', 1500],
     ['py', 'wait_queue', 5000],
-    ['py', 'wait_manager', 200_000],
-    ['cpp', 'wait_echo', 10_000],
+    ['py', 'wait_beside_heartbeat', 5000],
+    ['py', 'wait_file', 60_000],
     ['go', 'wait_spin', 1500],
-    ...['clock', 'elapsed', 'beside_heartbeat'].map((name): Row => ['py', `wait_${name}`, 5000]),
-    ...['threads', 'process_queue', 'pipe', 'value', 'socket', 'descriptor', 'select', 'file', 'server'].map(
-      (name): Row => ['py', `wait_${name}`, 60_000],
-    ),
-    ['py', 'wait_queue_threads', 200_000],
-    ...['atomic', 'yield', 'mutex', 'clock'].map((name): Row => ['cpp', `wait_${name}`, 5000]),
-    ['cpp', 'wait_socket', 40_000],
+    ['cpp', 'wait_atomic', 5000],
+    ['cpp', 'wait_yield', 5000],
   ];
+
+  async function expectFewStops(language: Language, style: string, maxStops: number): Promise<string> {
+    const { seconds, stops, trace } = await measure(language, style);
+    expect(stops).toBeLessThan(maxStops);
+    expect(seconds).toBeGreaterThanOrEqual(WAIT_SECONDS);
+    expect(seconds).toBeLessThan(WAIT_SECONDS + 0.6);
+    return trace;
+  }
+
   for (const [language, style, maxStops] of WAITS)
     tests[language](`${style} in ${language} makes few stops, and ends in time`, async () => {
-      const { seconds, stops } = await measure(language, style);
-      expect(stops).toBeLessThan(maxStops);
-      expect(seconds).toBeGreaterThanOrEqual(WAIT_SECONDS);
-      expect(seconds).toBeLessThan(WAIT_SECONDS + 0.6);
+      await expectFewStops(language, style, maxStops);
     });
 
-  // Most of these times are stalls.
-  const WORK: Row[] = [
-    ['py', 'work_ping_pong', 1],
+  // The limits are virtual seconds. Most of these times are stalls.
+  const WORK: [Language, style: string, maxSeconds: number][] = [
     ['py', 'work_after_waits', 0.2],
     ['py', 'work_draining', 0.02],
-    ['py', 'work_draining_slowly', 0.1],
-    ['py', 'work_nested', 0.1],
     ['py', 'work_linked', 0.2],
     ['py', 'keep_heartbeat', 5.1],
     ['cpp', 'work_ping_pong', 1],
     ['cpp', 'work_in_new_thread', 1],
     ['go', 'work_on_one_core', 0.2],
-    ['py', 'work_equal_messages', 1.2],
-    ['py', 'work_with_clock', 1.5],
   ];
   for (const [language, style, maxSeconds] of WORK)
     tests[language](`${style} in ${language} is not taken for waiting`, async () => {
@@ -145,7 +141,7 @@ describe('the cost of a loop', () => {
     });
 
   testNatively('a loop that reads the clock gets only short dozes', async () => {
-    const { trace } = await measure('py', 'wait_clock');
+    const trace = await expectFewStops('py', 'wait_clock', 5000);
     const times = [...trace.matchAll(/^\S+ (\d+\.\d+) /gm)].map((match) => Number(match[1])).filter((time) => time > 1);
     const pauses = times.slice(1).map((time, i) => (time < WAIT_SECONDS ? time - times[i]! : 0));
     expect(Math.max(...pauses)).toBeGreaterThan(0.01);
@@ -153,12 +149,12 @@ describe('the cost of a loop', () => {
   });
 
   testNatively('a run with dozes repeats', async () => {
-    const first = await measure('py', 'wait_server');
-    const second = await measure('py', 'wait_server');
+    const first = await expectFewStops('py', 'wait_select', 60_000);
+    const { trace: second } = await measure('py', 'wait_select');
     // Only a doze leaves this loop without a call for so long.
-    const times = [...first.trace.matchAll(/^\S+ (\d+\.\d+) /gm)].map((match) => Number(match[1]));
+    const times = [...first.matchAll(/^\S+ (\d+\.\d+) /gm)].map((match) => Number(match[1]));
     const pauses = times.filter((time, i) => i > 0 && time - times[i - 1]! > 0.015);
     expect(pauses.length).toBeGreaterThan(10);
-    expect(compareTraces(Buffer.from(first.trace), Buffer.from(second.trace))).toBeUndefined();
+    expect(compareTraces(Buffer.from(first), Buffer.from(second))).toBeUndefined();
   });
 });

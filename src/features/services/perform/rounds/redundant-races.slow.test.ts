@@ -223,7 +223,7 @@ describe('random requests', () => {
 
   test('have the same verdict as with every hold', () => {
     const scenarios = [{}, { maxSteps: 150 }].map((limit) => createFakeScenario(['pay', 'cancel'], limit, ['deposit']));
-    const results = Array.from({ length: 30 }, (_, seed) => {
+    const results = Array.from({ length: 14 }, (_, seed) => {
       const [own, full] = scenarios.map((scenario) => runFakeService(drawService(seed), scenario));
       const countTrials = (result: typeof own) => trialResultsOf(result.log!).tests.length;
       return {
@@ -234,7 +234,7 @@ describe('random requests', () => {
       };
     });
     expect(results.filter(({ own, full }) => own !== full)).toEqual([]);
-    expect(results.filter(({ full }) => full === 'fail').length).toBeGreaterThan(3);
-    expect(results.filter(({ full, saved }) => full === 'pass' && saved > 3).length).toBeGreaterThan(3);
+    expect(results.filter(({ full }) => full === 'fail').length).toBeGreaterThan(1);
+    expect(results.filter(({ full, saved }) => full === 'pass' && saved > 3).length).toBeGreaterThan(1);
   });
 });

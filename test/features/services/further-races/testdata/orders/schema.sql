@@ -1,3 +1,2 @@
 CREATE TABLE carts (id serial PRIMARY KEY);
 CREATE TABLE orders (id serial PRIMARY KEY, cart integer, state text, refunded boolean DEFAULT false);
-CREATE TABLE jobs (id serial PRIMARY KEY, order_id integer);

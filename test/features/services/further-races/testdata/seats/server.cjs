@@ -1,18 +1,18 @@
 // Users book and release seats, and refusals come in the data of a 200. The bug: a seat is checked and then taken, so that two users can
-// get it. GUARD avoids that. A request needs its user's cookie and token, and is otherwise denied.
+// get it. A request needs its user's cookie and token, and is otherwise denied.
 const { randomUUID } = require('node:crypto');
 const { json } = require('node:stream/consumers');
 const Redis = require('ioredis');
 
-const { GUARD, REDIS_URL, PORT } = process.env;
+const { REDIS_URL, PORT } = process.env;
 const redis = new Redis(REDIS_URL);
 const refuse = (message) => ({ data: { userErrors: [{ message }] } });
 
 async function book(user, { seat }) {
   const key = `seat:${seat}`;
   if (await redis.get(key)) return refuse('taken');
-  const isSet = await redis.set(key, user, ...(GUARD ? ['NX'] : []));
-  return isSet ? { data: { ticket: `${seat}-${user}`, userErrors: [] } } : refuse('taken');
+  await redis.set(key, user);
+  return { data: { ticket: `${seat}-${user}`, userErrors: [] } };
 }
 
 const RELEASE = "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('DEL', KEYS[1])";

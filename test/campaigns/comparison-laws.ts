@@ -1,0 +1,30 @@
+import { createSeedTally } from '../../src/features/search/explore/tally.js';
+import { CATALOG } from '../support/fake-service/catalog.js';
+import {
+  combineLaws,
+  findWrongVerdict,
+  STYLE_LAWS,
+  type StyleChange,
+  selectVariant,
+} from '../support/fake-service/laws.js';
+import type { Campaign } from './campaign.js';
+import { requireAllPass } from './require-all-pass.js';
+
+const CASES: Readonly<Record<string, StyleChange>> = {
+  ...Object.fromEntries(Object.entries(STYLE_LAWS).map(([law, variants]) => [law, selectVariant(variants)])),
+  combined: combineLaws,
+};
+
+/** Each case is a law of the comparison. A seed runs every fake service of the catalog in one style of that law. */
+export const comparisonLawsCampaign: Campaign = {
+  description: 'a fake service keeps its verdict in the comparison when its style changes',
+  seeds: 20,
+  shortCase: { name: 'combined', seeds: 1 },
+  cases: () => Object.keys(CASES),
+  runSeed: (name) => (seed) => {
+    const wrong = CATALOG.flatMap((service) => findWrongVerdict(service, seed, CASES[name]));
+    const outcome = wrong.length === 0 ? { pass: 1 } : { firstNonPass: { seed, because: wrong.join('\n') } };
+    return { ...createSeedTally(), runs: 1, ...outcome };
+  },
+  findProblems: requireAllPass,
+};

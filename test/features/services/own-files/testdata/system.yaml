@@ -1,9 +1,0 @@
-name: own-files
-operations: {deposit: {http: POST /deposit}}
-tolerates: {crashes: true, loss: false}
-limits: {patience: 1s}
-members:
-  command: python3 {folder}/server.py
-  ports: [http]
-  env: {HOST: "{host}", PORT: "{port.http}"}
-  state: ./state.mjs

@@ -1,0 +1,38 @@
+import { join } from 'node:path';
+import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
+import { findMissingServer } from '../../../../src/features/clusters/members/requirements.js';
+import { openSystemFile } from '../../../../src/run/open-system.js';
+import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
+import { externalCommandsOf, TEMPLATE_BLOCK } from '../../../support/docs/commands.js';
+import { runCommands } from '../../../support/docs/page-runner.js';
+import { testUnlessMissing } from '../../../support/external-programs.js';
+import { useInstalledPackage } from '../../../support/installed-package.js';
+import { probeNativeLink } from '../../../support/native-link.js';
+
+const { top, home, shell } = useInstalledPackage();
+const testService = testUnlessMissing(
+  probeNativeLink(),
+  findMissingServer(clusterOf(openSystemFile(join(PACKAGE_ROOT, 'examples/bookings/system.yaml')))!),
+);
+
+const project = join(top, 'shop');
+
+testService('the http-service template goes from init to a found bug and a kept failure, as in the guide', async () => {
+  expect(await runCommands(externalCommandsOf('docs/services.md', TEMPLATE_BLOCK), home, shell)).toBe(project);
+  expect(await shell('npx tsc --noEmit', project)).toMatchObject({ code: 0 });
+});
+
+// The templates' other tests search, which is too costly here.
+const TEST_EXAMPLE = "npm test -- --runInBand -t 'race-and-outages|crash-and-pause'";
+
+testService('its example passes after the fix', async () => {
+  await shell("perl -pi -e 's/LOCK = true/LOCK = false/' src/bugs.ts", project);
+  expect(await shell(TEST_EXAMPLE, project)).toMatchObject({ code: 0, err: expect.stringContaining('1 passed') });
+});
+
+testService('the nats-service template installs, compiles and passes its example', async () => {
+  const service = join(top, 'service');
+  await shell(`npx touchstone init --template nats-service ${service}`);
+  const result = await shell(`npm install && npx tsc --noEmit && ${TEST_EXAMPLE}`, service);
+  expect(result).toMatchObject({ code: 0, err: expect.stringContaining('1 passed') });
+});
