@@ -36,7 +36,9 @@ const testService = testUnlessMissing(
 );
 
 // The first pair fills the pool of connections.
-const RACE = ['list', { book: 1 }].map((request) => ({ together: ['c1', 'c2'].map((client) => ({ client, do: request })) }));
+const RACE = ['list', { book: 1 }].map((request) => ({
+  together: ['c1', 'c2'].map((client) => ({ client, do: request })),
+}));
 
 async function run(name: string, fields: object) {
   const file = join(folder, `${name}.yaml`);
@@ -52,11 +54,10 @@ test('the example has the same file', () => {
 
 testService('the file sends every request, and the rules show a race', async () => {
   writeFileSync(join(folder, 'with-rules.yaml'), SYSTEM_WITH_RULES);
-    const steps = [...RACE, { book: 2 }, 'pay', 'cancel'];
+  const steps = [...RACE, { book: 2 }, 'pay', 'cancel'];
   const { out, traffic } = await run('race', { system: './with-rules.yaml', steps });
   expect(out).toMatch(/^FAIL +rules\/no-seat-is-booked-twice.*SELECT id.*(INSERT INTO bookings.*){2}/s);
   expect(traffic.join()).toMatch(/SET paid = true WHERE id = '?3.*DELETE FROM bookings WHERE id = '?3/);
-
 });
 
 const COMMANDS = externalCommandsOf('docs/services.md');

@@ -27,7 +27,8 @@ testConsumer('finds a handler that is not idempotent, and prints a command that 
     err: out,
   } = await conform(
     '--sim',
-    '--no-shrink', '--fail-fast',
+    '--no-shrink',
+    '--fail-fast',
     '--config',
     'bug=not-idempotent',
     '--json',

@@ -14,10 +14,7 @@ import { probeNativeLink } from '../../../support/native-link.js';
 const TESTDATA = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata/steps');
 const systemOf = (service: string) => join(TESTDATA, service, 'system.yaml');
 const testService = (service: string) =>
-  testUnlessMissing(
-    probeNativeLink(),
-    findMissingServer(clusterOf(openSystemFile(systemOf(service)))!),
-  );
+  testUnlessMissing(probeNativeLink(), findMissingServer(clusterOf(openSystemFile(systemOf(service)))!));
 
 const folder = mkdtempSync(join(tmpdir(), 'every-step-'));
 afterAll(discardPooledProcesses);
@@ -28,9 +25,7 @@ const conform = (service: string, ...flags: string[]) =>
 
 /** Returns the summary of a service's suite, and the file of each title. */
 async function derive(service: string, ...flags: string[]) {
-  const { system, derived } = JSON.parse(
-    (await conform(service, '--first', '1', '--json', ...flags)).out,
-  ).conformance;
+  const { system, derived } = JSON.parse((await conform(service, '--first', '1', '--json', ...flags)).out).conformance;
   const files: string[] = derived.scenarios.map((name: string) => join(folder, `${system}-suite`, `${name}.yaml`));
   const byTitle = new Map(files.map((file) => [/^scenario: "?(.*?)"?$/m.exec(readFileSync(file, 'utf8'))![1], file]));
   expect(byTitle.size).toBe(files.length);

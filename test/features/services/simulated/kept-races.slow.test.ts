@@ -90,9 +90,10 @@ for (const [language, name, edit, buildFlags] of EDITS)
     });
   });
 
-testWith('py')('it passes after its fix, and the report says what was tried', async () => {
-  const fix: Edit = (source) => source.replace(/(def serve.*)(link.sendall)/s, 'whole = threading.Lock()\n$1with whole: $2');
-  const result = await runAfter('py', (source) => rename(fix(source)));
+testWith('go')('it passes after its fix, and the report says what was tried', async () => {
+  const fix: Edit = (source) =>
+    source.replace(/func apply.*/, 'var whole sync.Mutex\n$&\nwhole.Lock()\ndefer whole.Unlock()');
+  const result = await runAfter('go', (source) => rename(fix(source)));
   expect(result).toEqual({ code: 0, out: expect.stringMatching(/stalled at \d+ of the \d+ places/) });
 });
 

@@ -20,15 +20,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 function conform(bug: string, only: string) {
   const flags = ['--sim', '--jobs', '1', '--no-shrink', '--fail-fast', '--verbose', '--out', folder];
-  return runCli([
-    'conform',
-    SYSTEM,
-    ...flags,
-    '--config',
-    `bug=${bug}`,
-    '--only',
-    only,
-  ]);
+  return runCli(['conform', SYSTEM, ...flags, '--config', `bug=${bug}`, '--only', only]);
 }
 
 testSweeper('finds two sweepers that return the same ticket', async () => {

@@ -86,11 +86,7 @@ describe('the cost of a loop', () => {
     discardPooledProcesses();
     chooseTraceFile(file);
     try {
-      const report = await simulate(
-        `${programs[language]} ${WAIT_SECONDS} ${style}`,
-        '--program-timeout',
-        '10m',
-      );
+      const report = await simulate(`${programs[language]} ${WAIT_SECONDS} ${style}`, '--program-timeout', '10m');
       expect(report).toMatch(/^PASS /);
       const seconds = Number(new RegExp(`^${style} (.+)`, 'm').exec(readLog(report))![1]);
       const trace = readFileSync(file, 'latin1');
