@@ -50,6 +50,11 @@ export function testCompiledStarter(starter: CompiledStarter): void {
     return result.output;
   }
 
+  function rebuildWith({ text, replacement }: Edit): void {
+    replaceInFile(join(folder, starter.file), text, replacement);
+    expectExit(steps.build, 0);
+  }
+
   testStarter('builds, and passes its scenario', async () => {
     const program = [process.execPath, join(PACKAGE_ROOT, 'dist/src/cli/main.js')];
     const { out } = await runCli(['init', folder, '--language', language], { program });
@@ -71,13 +76,14 @@ export function testCompiledStarter(starter: CompiledStarter): void {
     expect(output).not.toMatch(WARNING_ROW);
   });
 
-  testStarter('fails if it ignores the clocks of other nodes, and exits with the error of a timer', async () => {
-    for (const { text, replacement } of [starter.clockBug, starter.failingTimer])
-      replaceInFile(join(folder, starter.file), text, replacement);
-    expectExit(steps.build, 0);
-    const output = expectExit(`${steps.run} --verbose`, 1, 'protocol/died');
-    expect(output).toContain('planted failure');
-    expect(output).toContain('lamport-clock/receive');
+  testStarter('fails if it ignores the clocks of other nodes', async () => {
+    rebuildWith(starter.clockBug);
+    expectExit(`${steps.conform} --first 1 --seeds 1 --no-shrink`, 1, 'lamport-clock/receive');
+  });
+
+  testStarter('exits if a timer fails, and the error is reported', async () => {
+    rebuildWith(starter.failingTimer);
+    expect(expectExit(steps.run, 1, 'protocol/died')).toContain('planted failure');
   });
 }
 
