@@ -1,9 +1,13 @@
-import asyncio, inspect, json
+import annotationlib, asyncio, inspect, json
 import nats, nats.aio.client, nats.aio.errors, nats.aio.msg, nats.aio.subscription, nats.errors, nats.nuid
+
+def signature_of(function):
+    """An annotation may name a class that is imported only for type checkers, so it must not be evaluated."""
+    return inspect.signature(function, annotation_format=annotationlib.Format.STRING)
 
 async def create_subscription():
     Subscription = nats.aio.subscription.Subscription
-    if 'conn' in inspect.signature(Subscription).parameters:
+    if 'conn' in signature_of(Subscription).parameters:
         return Subscription(None)
     return Subscription(None, 1, 'a', '', None, 0, 1, 1)
 
@@ -24,7 +28,7 @@ def list_members(owner):
     return {name: value for name, value in values.items() if is_offered(value) and name not in ('annotations', 'TYPE_CHECKING')}
 
 def list_parameters(function):
-    return [each.name for each in inspect.signature(function).parameters.values() if each.kind == each.POSITIONAL_OR_KEYWORD]
+    return [each.name for each in signature_of(function).parameters.values() if each.kind == each.POSITIONAL_OR_KEYWORD]
 
 def print_api():
     members = {name: list_members(owner) for name, owner in OWNERS.items()}
