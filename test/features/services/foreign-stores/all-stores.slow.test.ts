@@ -157,14 +157,14 @@ describe('a daemon', () => {
     const url = 'postgresql://postgres@{address.db}/later';
     const db = { state: 'postgres', url, install: INITDB, command, nonRoot: true, stopSignal: 'SIGTERM' };
     const migrate = `${SEARCH}; createdb -U postgres -h 127.0.0.1 -p {first db:{port.db}} later`;
-    expect(await touchstone('run', writeSteps(writeSystem(db, { migrate })))).toEqual(PASSED);
+    expect(await touchstone('run', writeTrials(writeSystem(db, { migrate })))).toEqual(PASSED);
   });
 
   testRedis("of Redis works, even outside the member's folder", async () => {
     const start = 'redis-server --bind 127.0.0.1 --port {port.db} --daemonize yes --dir / --save "" --pidfile $PWD/pid';
     const command = `${start}; ${stayUntilStopped('kill $(cat pid)')}`;
     const db = { state: 'redis', url: 'redis://{address.db}', command, stopSignal: 'SIGTERM' };
-    expect(await touchstone('run', writeSteps(writeSystem(db)))).toEqual(PASSED);
+    expect(await touchstone('run', writeTrials(writeSystem(db)))).toEqual(PASSED);
   });
 });
 
