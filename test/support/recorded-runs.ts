@@ -21,7 +21,7 @@ import { formatCheckpointPrefix, formatCrcSuffix } from '../../src/history/io/ch
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { runCli } from './cli/run-cli.js';
 
-export const RECORD_RUNS = process.env.RECORD_RUNS === '1';
+const RECORD_RUNS = process.env.RECORD_RUNS === '1';
 
 export interface RecordingSource {
   /** A `run` or `conform` command, without `--out`. A function is called only to record, with an empty folder for its files. */
@@ -33,13 +33,13 @@ export interface RecordingSource {
 }
 
 /** The fields of a run in the `--json` output that a recording uses. */
-export interface ReportedRun {
+interface ReportedRun {
   history: string | null;
   scenario: string | null;
   verdict: string;
 }
 
-export interface CheckedRecording {
+interface CheckedRecording {
   code: number;
   out: string;
   err: string;
@@ -58,8 +58,8 @@ export function checkRecording(name: string, source: RecordingSource): Promise<C
   });
 }
 
-/** Calls `use` with the paths of the recording's histories, as for `show` or `report`. Each has its traffic and logs beside it. */
-export async function withRecording<T>(
+/** Calls `use` with the paths of the recording's histories. Each has its traffic and logs beside it. */
+async function withRecording<T>(
   name: string,
   source: RecordingSource,
   use: (histories: string[]) => T | Promise<T>,

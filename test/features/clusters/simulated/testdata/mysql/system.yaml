@@ -1,11 +1,11 @@
 name: wallet
-adapter: ../steps/undecoded/adapter.mjs
+adapter: ./adapter.mjs
 config: {autocommit: 1}
 operations:
   pay: {args: {ref: unique}}
   audit: {readOnly: true, weight: 0}
 finalRead: audit
-checks: [../steps/undecoded/rules.mjs]
+checks: [./rules.mjs]
 compare: true
 tolerates: {crashes: true, loss: true}
 limits: {patience: 3s}
