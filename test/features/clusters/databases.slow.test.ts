@@ -27,7 +27,7 @@ beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'databases-'))));
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 skipConfirmations();
 
-/** A missing server fails in CI. What the kernel forbids cannot be installed, so that skips everywhere. */
+/** A missing server fails in CI. If the kernel forbids namespaces, the test is skipped, which fails `.ci/run`. */
 function testWithEtcd(name: string, body: () => Promise<void>): void {
   const forbidden = whyNoNamespaces({});
   if (forbidden !== undefined) return void test.skip(`${name} (${forbidden})`, () => {});

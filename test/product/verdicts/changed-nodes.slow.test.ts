@@ -7,7 +7,7 @@ import { findChangedVerdict, runAndCheck } from '../../support/verdicts/stable-v
 
 const CHANGES = listIrrelevantChanges('simulatedNodes');
 
-// Each required fault must make a pass undecided by itself.
+// A required fault that cannot fire makes a pass undecided, which would hide the other changes. So each change runs alone.
 for (const [i, [label, change]] of Object.entries(CHANGES).entries())
   test(`a correct register keeps its verdict with ${label}`, async () => {
     expect(await findChangedVerdict('a correct register', change, i + 1, runAndCheck)).toEqual([]);

@@ -24,7 +24,7 @@ interface KindTest {
   only: string;
 }
 
-/** Declares a test for each case: a bug must be found, and a habit must pass. */
+/** Declares a test for each case: a bug must be found, and a correct service must pass. */
 export function testKinds(tests: readonly KindTest[]): void {
   const out = mkdtempSync(join(tmpdir(), 'bug-kinds-'));
   afterAll(discardPooledProcesses);

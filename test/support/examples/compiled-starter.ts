@@ -26,7 +26,7 @@ interface CompiledStarter {
   failingTimer: Edit;
 }
 
-/** The dependencies are built once, and Maven ends before the optimizing compiler pays off. */
+/** Cargo omits debug information, and Maven omits the optimizing compiler, which a short build does not need. */
 const FAST_BUILD = { CARGO_PROFILE_DEV_DEBUG: 'false', MAVEN_OPTS: '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC' };
 
 /** Runs the commands that `init` prints for mutex-ledger. Each test builds on the folder that the previous one left. */

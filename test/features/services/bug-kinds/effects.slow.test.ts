@@ -1,6 +1,6 @@
 import { testKinds } from '../../../support/examples/bug-kinds.js';
 
-// Cases that depend on what is done to a real server: a stub records its calls, and sequences are moved apart.
+// Cases that need real servers: a stub that records its calls, and sequences that Touchstone sets to different values.
 
 testKinds([
   { name: 'double-charge', only: 'pay + pay' },

@@ -47,7 +47,7 @@ testWith(locate('system'))('members that do not start break a dry run', async ()
   ]);
 });
 
-testWith(locate('system'))('a whole suite prints the same rows first', async () => {
+testWith(locate('system'))('a suite prints the rows of a dry run before its first scenario', async () => {
   const [, text] = await conform(locate('without-given'), '--first', '1');
   expect(text).toMatch(/^operation reply wrote lend 201 \{\} INCR loans 1 pass compare lend \+ lend/);
 });

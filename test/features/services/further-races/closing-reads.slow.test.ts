@@ -30,8 +30,8 @@ testWithServers(PROFILES)('the writer reads after a race, and gets a stale entry
 });
 
 const WALLETS: [string, env: object, code: number, report: RegExp][] = [
-  ['one that applies nothing fails', { BUG: 'n3' }, 1, /replica-agreement\/final-balances/],
-  ['one that is never chosen is not counted', { BUG: 'n3', UNSUBSCRIBED: 'n3' }, 3, /passed no final read to n3/],
+  ['a replica that applies nothing fails', { BUG: 'n3' }, 1, /replica-agreement\/final-balances/],
+  ['an unchosen replica is not counted', { BUG: 'n3', UNSUBSCRIBED: 'n3' }, 3, /passed no final read to n3/],
 ];
 
 for (const [title, env, code, report] of WALLETS) {

@@ -15,7 +15,7 @@ afterAll(discardPooledProcesses);
 
 type Edit = (source: string) => string;
 
-/** `flags` are those with which the failure was kept. failures/cpp.yaml was written by 7b0f4dbf. */
+/** `flags` are those with which the failure was kept. An earlier version of Touchstone wrote failures/cpp.yaml. */
 const LANGUAGES = {
   cpp: {
     probe: ['g++', '--version'],
@@ -90,14 +90,14 @@ for (const [language, name, edit, buildFlags] of EDITS)
     });
   });
 
-testWith('go')('it passes after its fix, and the report says what was tried', async () => {
+testWith('go')('a kept race passes after its fix, and the report says what was tried', async () => {
   const fix: Edit = (source) =>
     source.replace(/func apply.*/, 'var whole sync.Mutex\n$&\nwhole.Lock()\ndefer whole.Unlock()');
   const result = await runAfter('go', (source) => rename(fix(source)));
   expect(result).toEqual({ code: 0, out: expect.stringMatching(/stalled at \d+ of the \d+ places/) });
 });
 
-testWith('cpp')('it is undecided if nothing can stall any more', async () => {
+testWith('cpp')('a kept race is undecided if nothing can stall any more', async () => {
   const withOneThread: Edit = (source) =>
     source
       .replace('while (fgets', 'if (fgets')
