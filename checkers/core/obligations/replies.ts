@@ -259,5 +259,12 @@ function noteUnreadResults(history: History): Obligation[] {
   if (unread.length === 0) return [];
   const group = 'results came after a timeout or another reply, without any fault, and no check read them';
   const obligation = obligate('load', 'a check reads every result', operationSourceOf(history));
-  return [obligation.note(`${group}: ${unread.length}, from event ${unread[0].row} on`, { group })];
+  const byRequest = groupByKey(clientRepliesOf(history), ({ request }) => request);
+  const resultAt = (row: number) => canonicalJson({ ...history.body(row), msg_id: null });
+  const areRepeats = unread.every(({ request, row }) => {
+    const [first] = byRequest.get(request)!;
+    return first.row !== row && resultAt(first.row) === resultAt(row);
+  });
+  const comparison = areRepeats ? '. Each was equal to the first reply to its request' : '';
+  return [obligation.note(`${group}: ${unread.length}, from event ${unread[0].row} on${comparison}`, { group })];
 }

@@ -7,10 +7,14 @@ import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { meaningOf, operationMeaningOf } from '../../../src/history/meaning.js';
 import { toCheckFields } from '../../../src/history/rename.js';
+import { traitsOf } from '../../../src/history/traits.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
 import { groupByKey } from '../../../src/support/collections.js';
+import { firstAbove } from '../../../src/support/numbers.js';
+import { classifyReply } from '../../analysis/classify-reply.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
 import { faultLookupOf } from '../../analysis/fault-lookup.js';
+import { oncePerHistory } from '../../analysis/once-per-history.js';
 import { operationsReadBy } from '../../analysis/operation-fields.js';
 import { clientOperationsOf, ENDED_INFO } from '../../analysis/operations.js';
 import { clientRepliesOf, type ObservedReply } from '../../analysis/replies.js';
@@ -19,19 +23,21 @@ import { type Obligation, obligate } from './obligation.js';
 import { type CheckResult, type RunFacts, sourceOfOperation } from './run-facts.js';
 
 /**
- * The replies to one request must agree in the fields that checks read, whichever nodes send them. An update is excused after a fault or
- * a second delivery, which may make a correct system execute it twice. A read is excused only by a concurrent update.
+ * The replies to one request must agree on whether an update took effect, and in the fields that checks read, whichever nodes send them.
+ * An update is excused if a correct system may have executed it twice. A read is excused only by a concurrent update.
  */
 export function requireSingleResults({ history, checks, isSelection }: RunFacts): Obligation[] {
   if (isSelection || history.header.custom === undefined) return [];
   const replies = clientRepliesOf(history);
   if (!replies.some(({ isExtra }) => isExtra)) return [];
-  const results = replies.filter(({ requests, row }) => requests === 1 && history.types[history.type[row]] !== 'error');
-  const deliveries = groupByKey([...rowsOfKind(history, 'relay', 'deliver')], (row) => history.ref[row]);
+  const results = replies.filter(
+    (reply) =>
+      reply.requests === 1 &&
+      (history.types[history.type[reply.row]] !== 'error' || tookEffect(history, reply) === false),
+  );
   for (const [first, ...later] of groupByKey(results, ({ request }) => request).values()) {
     for (const second of later) {
-      const mayRunTwice = deliveries.get(first.request)?.length !== 1 || faultLookupOf(history)(-1, second.row);
-      const difference = describeDifference(history, checks, first, second, mayRunTwice);
+      const difference = describeDifference(history, checks, first, second);
       if (!difference) continue;
       const group = 'a request got two different results';
       const why = `${group}: ${difference}. No check read the second one. Reply once, or repeat the same result`;
@@ -47,14 +53,19 @@ function describeDifference(
   checks: readonly CheckResult[],
   first: ObservedReply,
   second: ObservedReply,
-  mayRunTwice: boolean,
 ): string | undefined {
   const { spec } = history.header;
   const request = clientOperationsOf(history).args(first.operation);
   const name = String(request.do);
   const meaning = meaningOf(spec, name);
   const isUpdate = isUpdateIn(spec, request);
-  if (mayRunTwice && isUpdate) return undefined;
+  if (isUpdate && mayHaveRunTwice(history, second)) return undefined;
+  const then = second.node === first.node ? 'then' : second.node;
+  const describe = ([one, other]: string[]) =>
+    `${first.node} answered "${name}" with ${truncateMessage(one)} (event ${first.row}), and ${then} with ${truncateMessage(other)} (event ${second.row})`;
+  const effects = [first, second].map((reply) => tookEffect(history, reply));
+  if (effects.includes(true) && effects.includes(false))
+    return describe([first, second].map(({ row }, i) => (effects[i] ? 'success' : formatRefusal(history.body(row)))));
   // A transaction may only read.
   const mayBeRead = meaning === 'txn' || !isUpdate;
   if (mayBeRead && (!isLinearizable(checks, meaning) || mayBeNewer(history, second))) return undefined;
@@ -62,13 +73,52 @@ function describeDifference(
   const bodies = [first, second].map(({ row }) => toCheckFields(history.body(row), rename));
   for (const field of checks.flatMap((check) => operationsReadBy(check.request).get(meaning)?.returns ?? [])) {
     if (!bodies.every((body) => field in body)) continue;
-    const [one, other] = bodies.map((body) => canonicalJson(body[field]));
-    const then = second.node === first.node ? 'then' : second.node;
-    if (one !== other)
-      return `${first.node} answered "${name}" with ${truncateMessage(one)} (event ${first.row}), and ${then} with ${truncateMessage(other)} (event ${second.row})`;
+    const values = bodies.map((body) => canonicalJson(body[field]));
+    if (values[0] !== values[1]) return describe(values);
   }
   return undefined;
 }
+
+/** Returns undefined unless the reply is to an update, and shows whether that took effect. */
+function tookEffect(history: History, { operation, row }: ObservedReply): boolean | undefined {
+  const { spec } = history.header;
+  const request = clientOperationsOf(history).args(operation);
+  const name = String(request.do);
+  const { rename, results } = operationMeaningOf(spec, name) ?? {};
+  // With a table of results, a reply that looks like a success may be a refusal.
+  if (!isUpdateIn(spec, request) || results !== undefined) return undefined;
+  const body = history.body(row);
+  const found = classifyReply(spec, name, { ...body, ...toCheckFields(body, rename) }).class;
+  return found === 'unknown' ? undefined : found === 'acknowledged';
+}
+
+function formatRefusal({ type, code }: Record<string, unknown>): string {
+  return type === 'error' ? `error ${code}` : 'a refusal';
+}
+
+/**
+ * A request may be executed twice if it was delivered twice, or if a fault occurred while it was in progress. An earlier fault may still
+ * make a node repeat a message, but that takes at least two messages.
+ */
+function mayHaveRunTwice(history: History, { request, row }: ObservedReply): boolean {
+  const { deliveries, internalSends } = trafficOf(history);
+  const hasFault = faultLookupOf(history);
+  if (deliveries.get(request)?.length !== 1 || hasFault(request, row)) return true;
+  const { spec, services = [] } = history.header;
+  const hasHiddenMessages = !traitsOf(spec).recordsPeerMessages || services.length > 0;
+  const messages = firstAbove(internalSends, row) - firstAbove(internalSends, request);
+  return hasFault(-1, request) && (hasHiddenMessages || messages >= 2);
+}
+
+const trafficOf = oncePerHistory((history) => {
+  const { header, participants, processes, process, ref, to } = history;
+  const isInternal = (row: number) =>
+    processes[process[row]].role !== 'client' && !header.clients.includes(participants[to[row]]);
+  return {
+    deliveries: groupByKey([...rowsOfKind(history, 'relay', 'deliver')], (row) => ref[row]),
+    internalSends: rowsOfKind(history, 'relay', 'send').filter(isInternal),
+  };
+});
 
 /** Any other read may come from a replica that applies an old update late. */
 function isLinearizable(checks: readonly CheckResult[], meaning: string): boolean {

@@ -61,7 +61,7 @@ const CASES: Record<string, VerdictCase> = {
   },
   'a second reply is a note': {
     project: withBug(IDS, 'reply-twice'),
-    has: ['note', 'load', 'scenario.workload', 'after a timeout or another reply'],
+    has: ['note', 'load', 'scenario.workload', 'Each was equal to the first reply'],
   },
   'a second reply with another result is open': {
     project: withBug(IDS, 'two-results'),
