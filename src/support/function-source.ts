@@ -9,6 +9,10 @@ export interface FunctionSource {
   references: OuterReference[];
   /** The properties that it reads by name, with a dot or by destructuring. */
   fields: Set<string>;
+  /** Its string literals. */
+  strings: Set<string>;
+  /** Its comparisons of a property or a variable with a string literal, such as `result.state === 'paid'`. */
+  comparisons: { name: string; text: string }[];
   /** The types of its syntax nodes, such as `ThrowStatement`. */
   syntax: Set<AnyNode['type']>;
 }
@@ -31,7 +35,14 @@ export function parseFunction(run: object): FunctionSource | undefined {
     [`({${text}})`, `Object.values({${text}})[0]`],
   ])
     try {
-      const source: FunctionSource = { expression, references: [], fields: new Set(), syntax: new Set() };
+      const source: FunctionSource = {
+        expression,
+        references: [],
+        fields: new Set(),
+        strings: new Set(),
+        comparisons: [],
+        syntax: new Set(),
+      };
       visit(parseExpressionAt(code, 0, { ecmaVersion: 'latest' }), [], source);
       return source;
     } catch {
@@ -46,6 +57,12 @@ function visit(node: AnyNode, locals: readonly string[], source: FunctionSource,
   if (path !== undefined && !locals.includes(path[0])) return void source.references.push({ path, isConstantCall });
   for (const key of (node.type === 'ObjectPattern' ? node.properties : [node]).map(keyOf))
     if (key !== undefined && node.type !== 'Property') source.fields.add(key);
+  if (node.type === 'Literal' && typeof node.value === 'string') source.strings.add(node.value);
+  for (const [subject, other] of listComparedPairs(node)) {
+    const name = nameOf(subject);
+    if (name !== undefined && other?.type === 'Literal' && typeof other.value === 'string')
+      source.comparisons.push({ name, text: other.value });
+  }
   const children = childrenOf(node);
   // All but the body of a function or a `catch` declares names.
   const hasParameters = 'params' in node || node.type === 'CatchClause';
@@ -53,6 +70,20 @@ function visit(node: AnyNode, locals: readonly string[], source: FunctionSource,
   const inner = [...locals, ...declarations.flatMap(listDeclaredNames)];
   for (const child of children)
     visit(child, inner, source, node.type === 'CallExpression' && child === node.callee && areConstant(node.arguments));
+}
+
+function listComparedPairs(node: AnyNode): [AnyNode, AnyNode | null | undefined][] {
+  if (node.type === 'SwitchStatement') return node.cases.map(({ test }) => [node.discriminant, test]);
+  if (node.type !== 'BinaryExpression' || !/^[!=]==?$/.test(node.operator)) return [];
+  return [
+    [node.left, node.right],
+    [node.right, node.left],
+  ];
+}
+
+function nameOf(node: AnyNode): string | undefined {
+  if (node.type === 'ChainExpression') return nameOf(node.expression);
+  return node.type === 'Identifier' ? node.name : keyOf(node);
 }
 
 /** Leaves out the names of properties, which are no variables. */

@@ -10,13 +10,13 @@ import util from 'node:util';
 import { assertOrThrow, NODE_ASSERTIONS } from '../../../src/support/assertion-errors.js';
 import { readClosureScopes } from '../../../src/support/closures.js';
 import { getOrCreate } from '../../../src/support/collections.js';
-import { type OuterReference, parseFunction } from '../../../src/support/function-source.js';
+import { type FunctionSource, type OuterReference, parseFunction } from '../../../src/support/function-source.js';
 import { findRealm } from './operations.js';
 
 type Callable = (...parameters: unknown[]) => unknown;
 
 /** What a rule and its helpers contain. */
-export interface RuleCode {
+export interface RuleCode extends Pick<FunctionSource, 'fields' | 'strings' | 'comparisons'> {
   probe: Callable;
   /** How often the probe has called an assertion library. */
   calls: number;
@@ -25,7 +25,6 @@ export interface RuleCode {
   hasFailure: boolean;
   /** Whether it uses code that cannot be followed, such as a class or a bound function, which is then assumed to assert. */
   isOpaque: boolean;
-  fields: Set<string>;
   /** The rule and each of its helpers, with their copies. */
   copies: Map<object, Callable>;
 }
@@ -43,7 +42,8 @@ export function analyzeRule(run: Callable): RuleCode {
   if (analyses.has(run)) return analyses.get(run)!;
   // Chai's `should` makes an assertion of any value.
   const found = { hasAssertion: false, hasFailure: false, isOpaque: 'should' in findRealm(run).Object.prototype };
-  const code: RuleCode = { ...found, probe: run, calls: 0, fields: new Set(), copies: new Map() };
+  const names = { fields: new Set<string>(), strings: new Set<string>(), comparisons: [] };
+  const code: RuleCode = { ...found, ...names, probe: run, calls: 0, copies: new Map() };
   try {
     code.probe = copyFunction(run, code);
   } catch {
@@ -64,6 +64,8 @@ function copyFunction(run: Callable, code: RuleCode): Callable {
   }
   code.hasFailure ||= source.syntax.has('ThrowStatement');
   for (const field of source.fields) code.fields.add(field);
+  for (const text of source.strings) code.strings.add(text);
+  code.comparisons.push(...source.comparisons);
   const scopes = readClosureScopes(run);
   const variables = new Map<string, unknown>();
   for (const reference of source.references) {

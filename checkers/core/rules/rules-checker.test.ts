@@ -129,6 +129,45 @@ test.each<[string, Always, string]>([
   expect(checkAlways(rule, [{ type: 'buy', result: { left: 0, oversold: true } }]).verdict).toBe(verdict);
 });
 
+test.each<[string, Always, string, string]>([
+  [
+    'misspells a field that it also spells correctly',
+    ({ args }, earlier) => assert(args.book && !earlier.some((one) => one.args.bok === args.book)),
+    'unknown',
+    'reads args.bok, which was always absent. If it means "book"',
+  ],
+  [
+    'asserts that a similar field is absent',
+    ({ result }) => assert(result.fine < 9 && result.fines === undefined),
+    'pass',
+    'reads result.fines',
+  ],
+  ['reads only a misspelled field', ({ result }) => assert(!(result.fnie < 0)), 'unknown', 'If it means "fine"'],
+  [
+    'would fail but for a misspelled value',
+    ({ result }) => assert(result?.status !== 'lend' || result.fine >= 0),
+    'unknown',
+    'compares status with "lend", which never occurred. If it means "lent"',
+  ],
+  [
+    'holds for the similar value too',
+    ({ result: { status, fine } }) => assert(status !== 'sent' || fine < 0),
+    'pass',
+    'compares status with "sent"',
+  ],
+])('a rule that %s', (_, rule, verdict, text) => {
+  const loan = { type: 'borrow', args: { book: 'emma' }, result: { status: 'lent', fine: -1 } };
+  const check = checkAlways(rule, [loan, loan]);
+  expect(check.verdict).toBe(verdict);
+  expect(verdict === 'pass' ? check.coverage.warnings[0] : check.why).toContain(text);
+});
+
+test('a rule that names two similar values misspells neither', () => {
+  const rule: Always = ({ result: { status } }) => assert(status === 'hold' && status !== 'sold');
+  const check = checkAlways(rule, [{ type: 'reserve', result: { status: 'hold' } }]);
+  expect(check).toMatchObject({ verdict: 'pass', coverage: { warnings: [] } });
+});
+
 const isLarge = (id: number) => id > 9;
 const verify = (id: number) => assert(id > 0);
 test.each<[string, Always, boolean]>([

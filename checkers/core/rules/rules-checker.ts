@@ -25,8 +25,9 @@ import { type Realm, type RecordedOperation, readRecordedOperations, toRuleOpera
 import { assertsOnRefusal } from './refusals.js';
 import type { RuleOperation } from './types.js';
 import {
-  type AbsentField,
+  type AbsentName,
   findAbsentFields,
+  findAbsentValues,
   listUnusedExports,
   type RuleReplay,
   type RuleStrength,
@@ -96,7 +97,7 @@ function checkRules(history: History, rules: readonly UserRule[], exported: obje
   const { isHarness } = clientOperationsOf(history);
   const succeeded = recorded.filter(({ kind }, i) => kind === 'ok' && !isHarness(i)).length;
   const byRealm = new Map<unknown, CheckedRun>();
-  const idle: UserRule[] = [];
+  const idle = new Map<UserRule, AbsentName | undefined>();
   const held = new Map<UserRule, RuleStrength>();
   // An `eventually` rule may read what an `always` rule has collected.
   for (const rule of rules.toSorted((a, b) => Number(b.section === 'always') - Number(a.section === 'always'))) {
@@ -104,13 +105,14 @@ function checkRules(history: History, rules: readonly UserRule[], exported: obje
     const result = rule.section === 'always' ? checkAlways(rule, run) : checkEventually(rule, run);
     if (typeof result === 'string') {
       const { samples, holds } = prepareReplay(rule, run);
-      const absent = findAbsentFields(rule, samples, run.operations, holds);
-      for (const field of absent) findings.warn(describeAbsentField(rule, field));
-      const misspelled = absent.find(({ intended }) => intended !== undefined);
-      const strength = result === 'held' ? rateRule(rule, holds, samples, absent.length > 0) : result;
-      if (strength === 'idle') idle.push(rule);
+      const absentFields = findAbsentFields(rule, samples, run.operations, holds);
+      const absent = [...absentFields, ...findAbsentValues(rule, run.operations, holds)];
+      for (const name of absent) findings.warn(describeAbsentName(rule, name));
+      const misspelled = absent.find(({ isMisspelled }) => isMisspelled);
+      const strength = result === 'held' ? rateRule(rule, holds, samples, absentFields.length > 0) : result;
+      if (strength === 'idle') idle.set(rule, misspelled ?? absent[0]);
       else if (misspelled && findGeneratingAuthor(history.header) === undefined)
-        findings.unjudged(rule.id, 'broken-checker', describeAbsentField(rule, misspelled));
+        findings.unjudged(rule.id, 'broken-checker', describeAbsentName(rule, misspelled));
       // Another run of the search or the suite may show an optional field.
       else if (misspelled && strength !== 'cannot-fail') held.set(rule, 'unreached');
       else if (strength !== 'cannot-fail') held.set(rule, strength);
@@ -123,12 +125,14 @@ function checkRules(history: History, rules: readonly UserRule[], exported: obje
   }
   const types = [...new Set(recorded.flatMap(({ name, kind }) => (kind === 'ok' ? name : [])))].sort();
   const available = types.length === 0 ? 'No operation succeeded' : `The successful operations are ${types.join(', ')}`;
-  for (const { id, name } of idle) {
+  for (const [rule, absent] of idle) {
+    const { id, name } = rule;
     const why = `the rule "${name}" had nothing to examine`;
     // After a fix, an operation that the rule examined may rightly fail. Otherwise the rule must have been changed.
     if (isKeptFor(history, id) && recorded.every(({ kind }) => kind === 'ok'))
       findings.unjudged(id, 'broken-checker', `${why}, although this failure was kept for it. ${available}`);
     else if (held.size > 0 && isShrunk(history)) findings.warn(why);
+    else if (absent) findings.unjudged(id, 'vacuous', describeAbsentName(rule, absent), 'idle-rule');
     else
       findings.unjudged(id, 'vacuous', `${why}: it returned early, or its lists were empty. ${available}`, 'idle-rule');
   }
@@ -143,9 +147,9 @@ function checkRules(history: History, rules: readonly UserRule[], exported: obje
   return { ...found, facts: { ...found.facts, testedRules } };
 }
 
-function describeAbsentField({ name }: UserRule, { field, intended }: AbsentField): string {
-  const hint = intended === undefined ? '' : `. If it means "${intended}", correct the name`;
-  return `the rule "${name}" reads ${field}, which was always absent${hint}`;
+function describeAbsentName({ name }: UserRule, { use, similar }: AbsentName): string {
+  const hint = similar === undefined ? '' : `. If it means "${similar}", correct the name`;
+  return `the rule "${name}" ${use}${hint}`;
 }
 
 const CANNOT_FAIL =

@@ -69,22 +69,27 @@ export function sampleInputs(timeline: Timeline): RuleInput[] {
   return sampleByType(timeline.operations).map((one) => inputAt(timeline, timeline.operations.indexOf(one)));
 }
 
-export interface AbsentField {
-  field: string;
-  /**
-   * A field that the operations do have, and that the rule does not name. Its name differs by one character or in case, or it is similar
-   * and the rule would fail if it read that field instead.
-   */
-  intended: string | undefined;
+/** A field or a string that a rule expects, but that no operation has. */
+export interface AbsentName {
+  /** What the rule does with it, such as `reads result.left, which was always absent`. */
+  use: string;
+  /** A similar name that the operations do have. */
+  similar: string | undefined;
+  /** Otherwise the name may be right, and belong to a rare result. */
+  isMisspelled: boolean;
 }
 
-/** Returns the fields that a rule names and reads, such as `result.left`, but that no operation of the types in question has. */
+/**
+ * Returns the fields that a rule names and reads, such as `result.left`, but that no operation of the types in question has. Such a field is
+ * misspelled if the name of a real one differs by one character or in case, or is similar and the rule would fail if it read that instead.
+ * If the rule names the real field too, it may know both, so it must always fail in that way.
+ */
 export function findAbsentFields(
   rule: UserRule,
   inputs: readonly RuleInput[],
   all: readonly RuleOperation[],
   holds: RuleReplay,
-): AbsentField[] {
+): AbsentName[] {
   // This leaves out computed keys, and the fields that assertion libraries look for.
   const { fields } = analyzeRule(rule.run);
   const reads: { key: string; part: string; type: string }[] = [];
@@ -110,28 +115,82 @@ export function findAbsentFields(
     const examined = all.filter(({ type }) => types.has(type));
     if (examined.some((one) => (part ? hasKey(Reflect.get(one, part), key) : key in one))) return [];
     const names = new Set(examined.flatMap((one) => (part ? listKeys(Reflect.get(one, part)) : [])));
-    function mayBeIntended(name: string): boolean {
+    const holdsWith = (fill: (owner: Fields) => unknown, name: string) =>
+      holds(
+        rule,
+        createAlteredView(rule, (owner) => (name in owner ? { ...owner, [key]: fill(owner) } : owner)),
+      );
+    function isIntended(name: string): boolean {
       const [read, present] = [key, name].map((one) => one.toLowerCase());
-      if (editDistance(read, present) <= 1) return true;
+      const isNear = editDistance(read, present) <= 1;
+      if (isNear && !fields.has(name)) return true;
       // These are often related fields, such as `locked` and `unlocked`.
-      if (read.includes(present) || present.includes(read) || didYouMean(key, [name]) === undefined) return false;
-      return !holds(rule, createAliasView(rule, key, name));
+      const isRelated = read.includes(present) || present.includes(read);
+      if (!isNear && (fields.has(name) || isRelated || didYouMean(key, [name]) === undefined)) return false;
+      if (holdsWith((owner) => owner[name], name)) return false;
+      // A rule that asserts the absence of the field fails on any value.
+      return !isNear || holdsWith(() => true, name);
     }
-    const candidates = [...names].filter((name) => !fields.has(name) && mayBeIntended(name));
-    return { field, intended: didYouMean(key, candidates) };
+    const intended = didYouMean(key, [...names].filter(isIntended));
+    const similar =
+      intended ??
+      didYouMean(
+        key,
+        [...names].filter((name) => editDistance(key, name) === 1),
+      );
+    return { use: `reads ${field}, which was always absent`, similar, isMisspelled: intended !== undefined };
   });
 }
 
-/** Returns a view in which each object with the field `name` has its value under `alias` too. */
-function createAliasView({ realm }: UserRule, alias: string, name: string) {
-  const addAlias = (value: unknown) =>
-    isJsonContainer(value) && name in value ? { ...value, [alias]: Reflect.get(value, name) } : value;
+/** Shorter words are often one character apart, like `get` and `set`. */
+const MIN_VALUE_LENGTH = 4;
+
+/**
+ * Returns the strings that a rule compares a field with, and that the field never has, although it has a value that is one character away
+ * and that the rule does not name. Such a string is misspelled if the rule would fail with that value in its place.
+ */
+export function findAbsentValues(rule: UserRule, all: readonly RuleOperation[], holds: RuleReplay): AbsentName[] {
+  const { comparisons, strings } = analyzeRule(rule.run);
+  return [...groupByKey(comparisons, ({ name }) => name)].flatMap(([name, list]) => {
+    const values = new Set(all.flatMap(({ args, result }) => listStrings([args, result], name)));
+    return [...new Set(list.map(({ text }) => text))].flatMap((text) => {
+      if (values.has(text) || text.length < MIN_VALUE_LENGTH) return [];
+      const isNear = (value: string) => editDistance(text.toLowerCase(), value.toLowerCase(), 2) <= 1;
+      const similar = didYouMean(
+        text,
+        [...values].filter((value) => !strings.has(value) && isNear(value)),
+      );
+      if (similar === undefined) return [];
+      const view = createAlteredView(rule, (owner) => (owner[name] === similar ? { ...owner, [name]: text } : owner));
+      return {
+        use: `compares ${name} with "${text}", which never occurred`,
+        similar,
+        isMisspelled: !holds(rule, view),
+      };
+    });
+  });
+}
+
+type Fields = Record<string, unknown>;
+
+/** Returns a view in which `alter` has replaced each object in the arguments and the results. */
+function createAlteredView({ realm }: UserRule, alter: (owner: Fields) => Fields) {
+  const alterObject = (value: unknown) =>
+    isJsonContainer(value) && !Array.isArray(value) ? alter(value as Fields) : value;
   const copies = new Map<RuleOperation, RuleOperation>();
   return (one: RuleOperation) =>
     getOrCreate(copies, one, () => {
-      const [args, result] = [one.args, one.result].map((part) => part && mapJsonValues(part, addAlias));
+      const [args, result] = [one.args, one.result].map((part) => part && mapJsonValues(part, alterObject));
       return copyFrozen({ ...one, args, result }, realm) as RuleOperation;
     });
+}
+
+/** Returns the strings that `value` has under `key`, at any depth. */
+function listStrings(value: unknown, key: string): string[] {
+  if (typeof value !== 'object' || value === null) return [];
+  return Object.entries(value).flatMap(([name, part]) =>
+    name === key && typeof part === 'string' ? part : listStrings(part, key),
+  );
 }
 
 function listKeys(value: unknown): string[] {
