@@ -207,7 +207,7 @@ test('accepts :read and :write, as used by the long-fork workload', () => {
   ]);
 });
 
-test('a skipped read rules out a pass, also after a skipped write', () => {
+test('the first skipped operation that succeeded rules out a pass', () => {
   const skipped = ['delete', 'read'].flatMap((f) => [op(1, 'invoke', f, '1'), op(1, 'ok', f, '1')]);
-  expect(whyVerdictIsRuledOut(edn([...APPEND, ...skipped]), 'pass')).toMatch(/^the operation :read on line 5/);
+  expect(whyVerdictIsRuledOut(edn([...APPEND, ...skipped]), 'pass')).toMatch(/^the operation :delete on line 3/);
 });

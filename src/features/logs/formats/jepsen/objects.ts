@@ -35,7 +35,7 @@ import { type Argument, hasIndependentKeys, isKeyOnlyAt } from './independent-ke
 import { interpretLog } from './interpret.js';
 import { interpretLockValues } from './lock-values.js';
 import { displayedFields, functionNameOf, NO_TOKEN, type OperationMap } from './operation-map.js';
-import { countSkippedOperation, reportSkippedObjectOperations, type SkippedOperations } from './skipped-operations.js';
+import { countSkippedOperation, reportSkippedOperations, type SkippedOperations } from './skipped-operations.js';
 import { namedWorkloadError } from './unsupported.js';
 import { watchUnusedArguments } from './unused-arguments.js';
 import { isCollectionAt, isNilAt, readElementsAt, splitPairAt } from './value-shapes.js';
@@ -198,12 +198,12 @@ export function readJepsenObjects(
       : kind === 'queue'
         ? recorded
         : interpretObjectLog(history, recorded, options);
-  const skippedRead = reportSkippedObjectOperations(history, skipped, source, isJson, tokens, `${kind} operations`);
+  const uncheckedResult = reportSkippedOperations(history, skipped, source, isJson, tokens, `${kind} operations`);
   setObjectLog(
     history,
-    skippedRead === undefined
+    uncheckedResult === undefined
       ? withErrorsAsResults(log, emptyReads, WRONGLY_EMPTY)
-      : { ...log, inconclusive: skippedRead },
+      : { ...log, inconclusive: uncheckedResult },
   );
   const unknownEffect = crashedDrain ?? (log.keys.length > 1 ? keyless : undefined);
   if (unknownEffect !== undefined) setSkippedWrite(history, unknownEffect);

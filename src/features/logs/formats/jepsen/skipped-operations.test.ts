@@ -19,6 +19,16 @@ test.each([
   ['a final :drain whose result is not checked', [read('[1]'), other('drain')], 'unknown'],
   ['a final :drain without a result', [read('[1]'), other('drain', 'info')], 'pass'],
   ['a lost append before a :wipe', [read('[]'), other('wipe')], 'fail'],
+  ['data that survives a failed :delete', [call(1, 'delete', '1', '1', 'fail'), read('[1]')], 'pass'],
+  ['a lost append after a failed :delete', [call(1, 'delete', '1', '1', 'fail'), read('[]')], 'fail'],
+  [
+    'a failed :delete, and one that timed out',
+    [other('delete', 'fail'), other('delete', 'info'), read('[]')],
+    'unknown',
+  ],
+  ['a lost append before a :delete', [read('[]'), call(1, 'delete', '1')], 'fail'],
+  ['a :delete during a read', [read('[]').toSpliced(1, 0, ...call(1, 'delete', '1'))], 'unknown'],
+  ['a :sleep with a duration', [call(1, 'sleep', '5'), read('[1]')], 'pass'],
   ['a :sleep', [other('sleep'), read('[1]')], 'pass'],
   ['a :scan whose result is not checked', [read('[1]'), other('scan')], 'unknown'],
   ['a lost append beside a :scan', [other('scan'), read('[]')], 'fail'],
@@ -27,4 +37,13 @@ test.each([
   const history = readJepsen(createLogSource(Buffer.from(text), 'log.edn'), false, { preloaded: false });
   const checks = runCheckers(history, [{ name: 'serializability', options: { level: 'strict' }, named: true }]);
   expect(qualifyImportedChecks(history, checks)[0].verdict).toBe(verdict);
+});
+
+test('a stale read of a register fails although a skipped operation follows', () => {
+  const text = [call(0, 'write', '1'), call(0, 'write', '2'), call(0, 'read', 'nil', '1'), other('stats')]
+    .flat()
+    .join('\n');
+  const history = readJepsen(createLogSource(Buffer.from(text), 'log.edn'), false, { preloaded: false });
+  const checks = runCheckers(history, [{ name: 'linearizability', options: { model: 'register' }, named: true }]);
+  expect(qualifyImportedChecks(history, checks)[0].verdict).toBe('fail');
 });

@@ -1,40 +1,32 @@
 import type { History } from '../../../../history/history.js';
-import {
-  addImportWarning,
-  setRuledOutVerdicts,
-  setSkippedWrite,
-  skippedWriteOf,
-} from '../../../../history/import-notes.js';
+import { addImportWarning, setRuledOutVerdicts, setSkippedWrite } from '../../../../history/import-notes.js';
 import { type LogSource, lineNumberAt } from '../../../../history/logs/source.js';
 import { formatToken, type TokenTable } from '../../../../history/transactions/tokens.js';
+import { getOrCreate } from '../../../../support/collections.js';
 import { createEdnLexer } from '../edn/lexer.js';
 import { IMPORTED_KIND } from '../imported-events.js';
 import { createOperationMap, NO_TOKEN, type OperationMap, readNextOperation } from './operation-map.js';
 
-/**
- * The client operations outside the checked workload, by the token of `:f`: their count, and the byte offsets of the
- * first one and of the first one that has a `:key` or a `:value`.
- */
-export type SkippedOperations = Map<number, { count: number; first: number; firstWithArgument?: number }>;
+/** The byte offsets of the client operations outside the checked workload, by the token of `:f`. */
+export type SkippedOperations = Map<number, number[]>;
 
-export function countSkippedOperation(skipped: SkippedOperations, { f, start, key, value }: OperationMap): void {
-  const entry = skipped.get(f) ?? { count: 0, first: start };
-  skipped.set(f, entry);
-  entry.count++;
-  if (key !== NO_TOKEN || value >= 0) entry.firstWithArgument ??= start;
+export function countSkippedOperation(skipped: SkippedOperations, { f, start }: OperationMap): void {
+  getOrCreate(skipped, f, () => []).push(start);
 }
 
 const READ_NAME = /(^|[-_:])(r|reads?|get|scan|query|count|peek|status)($|[-_])/i;
-const STATE_READ_NAME = /(^|[-_:])(reads?|get)($|[-_])/i;
-const UPDATE_NAME = /delete|remove|clear|reset|truncate|(^|[-_:])(incr?|decr?|increment|decrement|pop)($|[-_])/i;
-/** Names such as `:get-and-set` and `:read-modify-write` also write. */
-const isReadName = (name: string): boolean => READ_NAME.test(name) && !/[-_](and|write|update)($|[-_])/i.test(name);
+/** Names such as `:get-and-set`, `:read-modify-write` and `:reset-count` also write. */
+const UPDATE_NAME =
+  /delete|remove|clear|reset|truncate|(^|[-_:])(and|write|update|incr?|decr?|increment|decrement|pop)($|[-_])/i;
 /** Operations that neither read nor change an object. */
 const IDLE_NAME = /^:?(sleep|wait|await|noop|no-op|barrier|f?sync|ping)$/i;
 
 /**
- * Adds a warning that lists the skipped operations, and records the first one that may have written: its name
- * says so, or it is not a read, and has an argument or precedes a checked operation. `expectedKind` is a plural, such as "transactions".
+ * Adds a warning that lists the skipped operations, and rules out the verdicts that they could change:
+ * - A pass, if one succeeded. A pass needs only one valid explanation, so it may assume that all others had no effect.
+ * - A failure, if one may have written before the last checked operation ended.
+ *
+ * Returns the reason why the log must not pass, if any. `expectedKind` is a plural, such as "transactions".
  */
 export function reportSkippedOperations(
   history: History,
@@ -43,67 +35,67 @@ export function reportSkippedOperations(
   isJson: boolean,
   tokens: TokenTable,
   expectedKind: string,
-): void {
-  if (skipped.size === 0) return;
-  const descriptions = [...skipped].slice(0, MAX_LISTED).map(([f, { count, first }]) => {
-    const where = count === 1 ? 'line' : 'first on line';
-    return `${count} ${formatOperationFunction(tokens, f)} (${where} ${lineNumberAt(source, first)})`;
+): string | undefined {
+  if (skipped.size === 0) return undefined;
+  const descriptions = [...skipped].slice(0, MAX_LISTED).map(([f, starts]) => {
+    const where = starts.length === 1 ? 'line' : 'first on line';
+    return `${starts.length} ${formatOperationFunction(tokens, f)} (${where} ${lineNumberAt(source, starts[0])})`;
   });
   if (skipped.size > MAX_LISTED) descriptions.push(`and ${skipped.size - MAX_LISTED} more kinds`);
   const warning = `skipped operations that are not ${expectedKind}: ${descriptions.join(', ')}`;
   addImportWarning(history, warning);
-  const succeeded = listSuccessfulFunctions(source, isJson, tokens);
+  const operations = readOutcomes(skipped, source, isJson, tokens).filter(
+    ({ name, outcome }) => outcome !== IMPORTED_KIND.fail && !IDLE_NAME.test(name),
+  );
   const lastChecked = history.length === 0 ? -1 : history.bodyStart(history.length - 1);
-  for (const [f, { first, firstWithArgument }] of skipped) {
-    const name = formatOperationFunction(tokens, f);
-    // An operation without arguments may write too, as `:wipe` does, but only a later operation can have seen that.
-    const mayBeSeen = first < lastChecked && !isReadName(name) && !IDLE_NAME.test(name);
-    // A pass needs only one valid explanation, so it may assume that an operation that never succeeded had no effect.
-    if (mayBeSeen && !succeeded.has(f)) {
-      const fail = `the operation ${name} on line ${lineNumberAt(source, first)} was skipped, and it may have written`;
-      setRuledOutVerdicts(history, { fail });
-    }
-    if (STATE_READ_NAME.test(name) || (succeeded.has(f) && !IDLE_NAME.test(name))) {
-      const pass = `the operation ${name} on line ${lineNumberAt(source, first)} was skipped, so its result was not checked. Rename it, or remove it from the log`;
-      setRuledOutVerdicts(history, { pass });
-    }
-    const isWrite = UPDATE_NAME.test(name) || (mayBeSeen && succeeded.has(f));
-    const at = isWrite ? first : isReadName(name) ? undefined : firstWithArgument;
-    if (at !== undefined && skippedWriteOf(history) === undefined)
-      setSkippedWrite(history, `${name} on line ${lineNumberAt(source, at)}`);
-  }
+  const writes = operations.filter(
+    ({ name, start, hasInvoke }) =>
+      (start < lastChecked || !hasInvoke) && (!READ_NAME.test(name) || UPDATE_NAME.test(name)),
+  );
+  const describe = ({ name, start }: SkippedOperation) => `${name} on line ${lineNumberAt(source, start)}`;
+  const [success, successfulWrite] = [operations, writes].map((list) =>
+    list.find(({ outcome }) => outcome === IMPORTED_KIND.ok),
+  );
+  if (successfulWrite) setSkippedWrite(history, describe(successfulWrite));
+  else if (writes.length > 0)
+    setRuledOutVerdicts(history, { fail: `the operation ${describe(writes[0])} was skipped, and it may have written` });
+  if (success === undefined) return undefined;
+  const unchecked = `the operation ${describe(success)} was skipped, so its result was not checked`;
+  setRuledOutVerdicts(history, { pass: `${unchecked}. Rename it, or remove it from the log` });
+  return unchecked;
 }
 
-/** Returns the tokens of `:f` that have an `:ok`. */
-function listSuccessfulFunctions({ bytes, size }: LogSource, isJson: boolean, tokens: TokenTable): Set<number> {
-  const lexer = createEdnLexer(bytes, size, isJson, tokens);
-  const op = createOperationMap();
-  const functions = new Set<number>();
-  while (readNextOperation(lexer, op)) if (op.type === IMPORTED_KIND.ok) functions.add(op.f);
-  return functions;
+interface SkippedOperation {
+  name: string;
+  start: number;
+  /** The IMPORTED_KIND of its completion, or that of an invoke if it has none. */
+  outcome: number;
+  /** In a log without invokes, an operation may have begun at any time. */
+  hasInvoke: boolean;
 }
 
-/**
- * Like `reportSkippedOperations`, but stricter, because every operation in a log of single objects acts on one of them.
- * Whatever is not named like a read may have written. A skipped read cannot explain a violation, but it can hide one:
- * if there is such a read, returns the reason why the log must not pass.
- */
-export function reportSkippedObjectOperations(
-  history: History,
+function readOutcomes(
   skipped: SkippedOperations,
-  source: LogSource,
+  { bytes, size }: LogSource,
   isJson: boolean,
   tokens: TokenTable,
-  expectedKind: string,
-): string | undefined {
-  reportSkippedOperations(history, skipped, source, isJson, tokens, expectedKind);
-  const operations = [...skipped]
-    .map(([f, { first }]) => ({ name: formatOperationFunction(tokens, f), first }))
-    .filter(({ name }) => !IDLE_NAME.test(name));
-  const describe = ({ name, first }: (typeof operations)[number]) => `${name} on line ${lineNumberAt(source, first)}`;
-  const write = operations.find(({ name }) => !isReadName(name));
-  if (write !== undefined) setSkippedWrite(history, describe(write));
-  return operations[0] && `the operation ${describe(operations[0])} was skipped, so its result was not checked`;
+): SkippedOperation[] {
+  const lexer = createEdnLexer(bytes, size, isJson, tokens);
+  const op = createOperationMap();
+  const starts = new Set([...skipped.values()].flat());
+  const operations: SkippedOperation[] = [];
+  const openByProcess = new Map<number, SkippedOperation>();
+  while (readNextOperation(lexer, op)) {
+    const open = openByProcess.get(op.process);
+    if (open) open.outcome = op.type;
+    openByProcess.delete(op.process);
+    if (!starts.has(op.start)) continue;
+    const hasInvoke = op.type === IMPORTED_KIND.invoke;
+    const operation = { name: formatOperationFunction(tokens, op.f), start: op.start, outcome: op.type, hasInvoke };
+    operations.push(operation);
+    if (hasInvoke) openByProcess.set(op.process, operation);
+  }
+  return operations;
 }
 
 const MAX_LISTED = 4;
