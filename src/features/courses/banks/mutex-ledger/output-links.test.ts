@@ -9,9 +9,9 @@ const oneLine: Layout = (blocks) => blocks.map(([transfer, prev, hash]) => `${tr
 
 const toHash = (digit: string) => (digit === '0' ? digit.repeat(64) : `7${digit}`.repeat(32));
 
-/** Each digit of `prevs` stands for a hash. The blocks have the hashes a, b and c. */
-function check(layout: Layout, prevs: string): string {
-  const chain = layout(TRANSFERS.map((transfer, i) => [transfer, toHash(prevs[i]), toHash('abc'[i])]));
+/** Each digit of `prevs` stands for a hash. So does each of `hashes`. */
+function check(layout: Layout, prevs: string, hashes = 'abc'): string {
+  const chain = layout(TRANSFERS.map((transfer, i) => [transfer, toHash(prevs[i]), toHash(hashes[i])]));
   const output = `${'Transaction SUCCESS!\n'.repeat(3)}Blockchain:\n${chain.join('\n')}\n`;
   return checkAssignmentOutput('mutex-ledger', INPUT, output).verdict;
 }
@@ -40,4 +40,14 @@ describe.each<[string, Layout]>([
 test('the zeros of a shortened proof of work are no link to the first block', () => {
   const proofs: Layout = (blocks) => oneLine(blocks.map(([transfer, prev]) => [transfer, prev, '0000...7f']));
   expect(check(proofs, '0de')).toBe('pass');
+});
+
+test('a chain fails if its links form a cycle', () => {
+  expect(check(oneLine, 'cab')).toBe('fail');
+});
+
+test('a chain fails if different blocks have one hash, unless that is shortened', () => {
+  const shortened: Layout = (blocks) =>
+    oneLine(blocks.map(([transfer, prev, hash]) => [transfer, prev.slice(0, 6), hash.slice(0, 6)]));
+  expect([check(oneLine, '0aa', 'aaa'), check(shortened, '0aa', 'aaa')]).toEqual(['fail', 'pass']);
 });

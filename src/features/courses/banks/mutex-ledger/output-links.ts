@@ -39,11 +39,34 @@ function refersTo(prev: string, hash: string): boolean {
   return isSameHash(hash, prev) && ![prev, hash].some((one) => /^(0+|none|null|nil)$/.test(one));
 }
 
-/** Describes a broken link of the chain whose transfers are on `blockLines`, which count from 1. */
-export function describeBrokenLink(lines: readonly string[], blockLines: readonly number[]): string | undefined {
-  if (blockLines.length < 2) return undefined;
-  const problems = listReadings(lines, blockLines).map((reading) => findBrokenLink(reading, blockLines));
+/** The line of a block's transfer, which counts from 1, and that transfer. */
+interface PrintedBlock {
+  line: number;
+  transfer: string;
+}
+
+export function describeBrokenLink(lines: readonly string[], blocks: readonly PrintedBlock[]): string | undefined {
+  if (blocks.length < 2) return undefined;
+  const blockLines = blocks.map(({ line }) => line);
+  const problems = listReadings(lines, blockLines).map(
+    (reading) => findBrokenLink(reading, blockLines) ?? findImpossibleHash(reading, blocks),
+  );
   return problems.includes(undefined) ? undefined : problems[0];
+}
+
+/** Shortened hashes may be equal by chance, and zeros may be a placeholder. */
+const isFullHash = (hash: string) => hash.length >= 32 && /[^0]/.test(hash);
+
+/** Links that all hold may still form no chain. Equal transfers may share a hash, if it is a proof of work over the transfer alone. */
+function findImpossibleHash({ prevs, hashes }: PrintedHashes, blocks: readonly PrintedBlock[]): string | undefined {
+  for (const [i, hash] of hashes.entries()) {
+    const first = blocks[hashes.indexOf(hash)];
+    if (isFullHash(hash) && first.transfer !== blocks[i].transfer)
+      return `the blocks on output lines ${first.line} and ${blocks[i].line} have different transfers, but the same hash ${hash}`;
+  }
+  return prevs.every((prev) => isFullHash(prev) && hashes.includes(prev))
+    ? 'the links of the printed blockchain form a cycle: the previous hash of its first block is the hash of a later block'
+    : undefined;
 }
 
 function findBrokenLink({ prevs, hashes }: PrintedHashes, blockLines: readonly number[]): string | undefined {

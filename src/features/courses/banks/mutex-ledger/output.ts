@@ -259,7 +259,7 @@ function toEvents(
     return misprint(`the printed blockchain${whose} has ${printed}, but the successful transfers were ${expected}`);
   const brokenLink = describeBrokenLink(
     lines,
-    response.entries.map((block) => block.line),
+    response.entries.map((block) => ({ line: block.line, transfer: format([block]) })),
   );
   return brokenLink === undefined ? [] : misprint(brokenLink);
 }
