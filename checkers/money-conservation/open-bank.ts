@@ -195,7 +195,9 @@ function checkReachable(
 function checkFinalReads(bank: MoneyContext, level: BankLevel | undefined): void {
   const isLinearizable = level === 'linearizable';
   const { history } = bank;
-  const { finalReads } = openBankOf(history);
+  const { finalReads, unreadable } = openBankOf(history);
+  // The caller reports results that cannot be read, which are then the cause.
+  if (finalReads.length === 0 && unreadable.length > 0) return;
   if (finalReads.length === 0)
     return bank.unjudged('balance', 'incomplete-history', 'no node returned its balances at the end of the run');
   if (!isLinearizable && hasEndedUnsettled(history))
