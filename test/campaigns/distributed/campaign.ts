@@ -23,6 +23,8 @@ const MAX_SHRUNK_OPERATIONS = 10;
 
 /** A job can outrun its faults if the machine stalls this process. It is then repeated, and must be correct each time. */
 const MAX_ATTEMPTS = 4;
+/** With fewer seeds, a range takes less time than a fault, so the job may end before the later faults. */
+const MIN_SEEDS_FOR_EVERY_FAULT = 1000;
 
 /** The parts of `explore --json` that the campaign reads. */
 interface ExploreDocument {
@@ -72,7 +74,7 @@ async function runCase(name: string, first: number, count: number, folder: strin
     if (ended.code !== local.code) problems.push(`the exit code is ${ended.code}, not ${local.code}:\n${ended.err}`);
     if (difference !== undefined) problems.push(difference);
     const missed = Object.entries(faults).flatMap(([fault, times]) => (times === 0 ? fault : []));
-    if (missed.length === 0) break;
+    if (count < MIN_SEEDS_FOR_EVERY_FAULT ? faults['worker kills'] > 0 : missed.length === 0) break;
     if (attempts === MAX_ATTEMPTS) problems.push(`there were no ${missed.join(' or ')} during the job`);
   }
 
