@@ -1,5 +1,5 @@
-import type { Checker } from '../checkers/core/checker.js';
-import { runChecker } from '../checkers/core/run-checker.js';
+import type { Checker } from '../checkers/base/checker.js';
+import { runChecker } from '../checkers/verdict/run-checker.js';
 import type { History } from '../src/history/history.js';
 import { parseHistory } from '../src/history/io/read.js';
 import { benchAgainstCheckout } from './checking/compare.js';

@@ -2,7 +2,7 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { SuiteFinding } from '../src/features/services/report/comparison.js';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
-import { pluralize } from '../src/support/pluralize.js';
+import { pluralize } from '../src/support/text/pluralize.js';
 import { inTempDir } from '../test/campaigns/temp-dir.js';
 import { APPLICATIONS, type Application } from './comparing/applications.js';
 import { measureFirstVerdict, measureStages, measureSuite, type Project, runDry } from './comparing/commands.js';

@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { resolveSystemArgument } from '../src/app/system-argument.js';
 import { SYSTEMS } from '../src/banks/registry.js';
-import type { System } from '../src/banks/system/system.js';
 import { explore } from '../src/features/search/explore/explore.js';
 import { measureNodes } from '../src/features/search/explore/measure-nodes.js';
 import { listViolatedRules } from '../src/features/search/explore/tally.js';
@@ -11,6 +10,7 @@ import { createPilotScenario, searchSetupsOf } from '../src/features/search/gene
 import { discardPooledProcesses } from '../src/features/simulators/lockstep/pool.js';
 import { withNodeCommand } from '../src/scenario/overrides.js';
 import type { Scenario } from '../src/scenario/scenario.js';
+import type { System } from '../src/system/system.js';
 import { FINDING_FOLDER, PROTOCOLS, protocolCommand } from './finding/protocols.js';
 import { formatRates, type MeasuredRun, measureRuns, summarize } from './finding-rates.js';
 import { goRunCommand, isGoInstalled } from './simulating-go.js';

@@ -1,4 +1,4 @@
-import { openBankOf } from '../checkers/analysis/open-bank/calls.js';
+import { openBankOf } from '../checkers/evidence/bank/calls.js';
 import { moneyConservation } from '../checkers/money-conservation/checker.js';
 import { linearizability } from '../checkers/more/linearizability/checker.js';
 import { readYourWrites } from '../checkers/read-your-writes/checker.js';

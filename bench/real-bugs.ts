@@ -15,7 +15,7 @@ import { repeatRun } from '../src/run/determinism.js';
 import { type CheckedRecording, checkInSimulation } from '../src/run/simulate-in-memory.js';
 import type { Scenario } from '../src/scenario/scenario.js';
 import { groupByKey } from '../src/support/collections.js';
-import { discardCommandCache } from '../src/support/command-cache.js';
+import { discardCommandCache } from '../src/support/files/command-cache.js';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
 import { planGeneratedSource } from './generated-source.js';
 import { REAL_BUGS, type RealBug } from './real-bugs/catalog.js';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { findChecker } from '../checkers/core/run-checkers.js';
+import { findChecker } from '../checkers/verdict/run-checkers.js';
 import { RECORDED_SCENARIO_CONTEXT } from '../src/run/open-scenario.js';
 import { runScenario } from '../src/run/run.js';
 import { parseScenario } from '../src/scenario/parse.js';

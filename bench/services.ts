@@ -1,6 +1,6 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import type { Verdict } from '../checkers/core/verdict.js';
+import type { Verdict } from '../checkers/base/verdict.js';
 import { sum } from '../src/support/numbers.js';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
 import { inTempDir } from '../test/campaigns/temp-dir.js';

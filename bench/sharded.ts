@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { HARNESS } from '../src/history/event.js';
 import { integerIn, keyedRandom, randomSequence } from '../src/hosts/node-api/random.js';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
-import { pluralize } from '../src/support/pluralize.js';
+import { pluralize } from '../src/support/text/pluralize.js';
 import { inTempDir } from '../test/campaigns/temp-dir.js';
 import { quantile } from './compare-checkouts.js';
 

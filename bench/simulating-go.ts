@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
-import { SIMULATION_V8_FLAGS } from '../src/support/v8-flags.js';
+import { SIMULATION_V8_FLAGS } from '../src/support/processes/v8-flags.js';
 import { measureProgramRuns } from './simulating-programs.js';
 
 /** `baseline` is a Node.js node for the same scenario. It sends other messages, so the ratio is not that of the languages. */

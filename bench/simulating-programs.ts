@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
-import { SIMULATION_V8_FLAGS } from '../src/support/v8-flags.js';
+import { SIMULATION_V8_FLAGS } from '../src/support/processes/v8-flags.js';
 import { startCheckoutWorker } from './compare-checkouts.js';
 import type { ProgramRunsCost, ProgramRunsRequest } from './simulating-programs/worker.js';
 

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { explore } from '../src/features/search/explore/explore.js';
 import { openScenario } from '../src/run/open-scenario.js';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
-import { SIMULATION_V8_FLAGS } from '../src/support/v8-flags.js';
+import { SIMULATION_V8_FLAGS } from '../src/support/processes/v8-flags.js';
 import { quantile, startCheckoutWorker } from './compare-checkouts.js';
 import type { SimulationCost, SimulationRequest } from './simulating/worker.js';
 

@@ -1,5 +1,5 @@
-import { consumptionOf } from '../checkers/analysis/consumption.js';
-import { causalDelivery } from '../checkers/causal-delivery/checker.js';
+import { causalDelivery } from '../checkers/causal-order/checker.js';
+import { consumptionOf } from '../checkers/evidence/events/consumption.js';
 import { vectorClock } from '../checkers/more/vector-clock/checker.js';
 import { snapshotConsistency } from '../checkers/snapshot-consistency/checker.js';
 import { generateSnapshotBankHistory } from '../test/generators/snapshot-bank-history.js';

@@ -1,7 +1,7 @@
 import { closeSync, openSync, statSync, writeSync } from 'node:fs';
 import { availableParallelism, cpus } from 'node:os';
 import { join } from 'node:path';
-import { ISOLATION_LEVELS, type IsolationLevel } from '../checkers/serializability/levels.js';
+import { ISOLATION_LEVELS, type IsolationLevel } from '../checkers/engines/transactions/levels.js';
 import type { HistorySink } from '../src/history/recorder.js';
 import { currentCommit, writeResults } from '../test/campaigns/results.js';
 import { inTempDir } from '../test/campaigns/temp-dir.js';

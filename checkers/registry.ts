@@ -1,5 +1,5 @@
-import { causalDelivery, causalOrder } from './causal-delivery/checker.js';
-import type { Checker } from './core/checker.js';
+import type { Checker } from './base/checker.js';
+import { causalDelivery, causalOrder } from './causal-order/checker.js';
 import { moneyConservation } from './money-conservation/checker.js';
 import { atomicCommit } from './more/atomic-commit/checker.js';
 import { consensus } from './more/consensus/checker.js';

@@ -1,4 +1,4 @@
-import type { Checker } from '../checkers/core/checker.js';
+import type { Checker } from '../checkers/base/checker.js';
 import { CHECKERS } from '../checkers/registry.js';
 import { type OptionRow, RUN_OPTIONS } from './app/options/option-table.js';
 import { PERFORMERS, type Performer } from './app/run/performer.js';
@@ -13,13 +13,13 @@ import { SUITES, type Suite } from './conform/suite.js';
 import { LOG_FORMATS, type LogFormat } from './history/logs/read-log.js';
 import { EXPLAINERS } from './report/explainer.js';
 import { SECTION_DRIVERS, type SectionDriver } from './run/drivers/section-driver.js';
-import type { Fault } from './run/faults/fault.js';
-import { FAULTS } from './run/faults/registry.js';
 import { LAUNCHERS, type Launcher } from './run/launcher.js';
 import { HARNESS_SERVICES, type HarnessService } from './run/relay/services.js';
 import { TESTBEDS, type Testbed } from './run/testbed.js';
 import { SECTIONS, type Section } from './scenario/section.js';
 import { SYSTEM_SECTIONS, type SystemSection } from './scenario/system-file/section.js';
+import type { Fault } from './system/faults/fault.js';
+import { FAULTS } from './system/faults/registry.js';
 
 /**
  * The core imports no feature. It reads tables instead, each of which is defined beside the interface of its rows and starts

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type * as RunCheckers from '../../checkers/core/run-checkers.js';
+import type * as RunCheckers from '../../checkers/verdict/run-checkers.js';
 import type * as Jepsen from '../../src/features/logs/formats/jepsen/read.js';
 import type { History } from '../../src/history/history.js';
 import type * as Read from '../../src/history/io/read.js';
@@ -19,7 +19,7 @@ export interface CheckingCosts {
 
 /** Child process, started as `worker.js FOLDER FILE`. Reads and checks a history using the built checkout in FOLDER. */
 const [folder, file] = process.argv.slice(2) as [string, string];
-const { runCheckers } = (await import(join(folder, 'dist/checkers/core/run-checkers.js'))) as typeof RunCheckers;
+const { runCheckers } = (await import(join(folder, 'dist/checkers/verdict/run-checkers.js'))) as typeof RunCheckers;
 const { parseHistory } = (await import(join(folder, 'dist/src/history/io/read.js'))) as typeof Read;
 const bytes = readFileSync(file);
 const read = file.endsWith('.edn') ? await importJepsenReader() : () => parseHistory(bytes, file);

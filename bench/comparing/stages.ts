@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { getOrCreate } from '../../src/support/collections.js';
 import { sum } from '../../src/support/numbers.js';
-import { pluralize } from '../../src/support/pluralize.js';
+import { pluralize } from '../../src/support/text/pluralize.js';
 import type { WorkStage } from '../../src/support/work-channel.js';
 import type { StageSample } from './stage-probe.js';
 

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { listFindingIds } from '../../checkers/core/finding-id.js';
+import { listFindingIds } from '../../checkers/base/finding-id.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import type { RealBug } from './catalog.js';
 import { formatRelease, installRelease, type Release } from './releases.js';

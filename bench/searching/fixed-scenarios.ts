@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { groupByKey } from '../../src/support/collections.js';
 import { compiledEntry, PACKAGE_ROOT } from '../../src/support/package-root.js';
-import { SIMULATION_V8_FLAGS } from '../../src/support/v8-flags.js';
+import { SIMULATION_V8_FLAGS } from '../../src/support/processes/v8-flags.js';
 import { measureNode, type Program } from './program.js';
 
 interface SimulatedFile {

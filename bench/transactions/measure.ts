@@ -1,6 +1,6 @@
 import { readFileSync, writeSync } from 'node:fs';
-import { runChecker } from '../../checkers/core/run-checker.js';
 import { serializability } from '../../checkers/serializability/checker.js';
+import { runChecker } from '../../checkers/verdict/run-checker.js';
 import { findCertificateFlaw } from '../../src/features/logs/verify/verify.js';
 import type { Certificate } from '../../src/history/certificate.js';
 import { readHistoryFile } from '../../src/history/io/read.js';

@@ -3,11 +3,11 @@ import type { History } from '../../src/history/history.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { formatCause, historyFromPaxosScript } from '../../test/support/checkers/paxos-script.js';
 import { expectGolden } from '../../test/support/golden.js';
-import { reportedPostingsOf } from '../analysis/postings.js';
-import type { Explanation } from '../core/findings.js';
+import type { Explanation } from '../base/findings.js';
+import { explainStaleRead } from '../engines/paxos/explain-stale-read.js';
+import { reportedPostingsOf } from '../evidence/bank/postings.js';
 import { explainLaggingReplica } from './lagging-replica.js';
 import { explainFollowerDuplicate, explainLogState } from './log-state.js';
-import { explainStaleRead } from './stale-read.js';
 import { explainStuckTransaction, explainUnsettled, explainWaitingOperation } from './stuck-transaction.js';
 
 const REQUESTED = 'n1 leads; c1 pays a b t';

@@ -4,10 +4,10 @@ import type { History } from '../../src/history/history.js';
 import { canonicalJson } from '../../src/history/json/exact-json.js';
 import { maskQuotedData } from '../../src/history/output-masking.js';
 import { traitsOf } from '../../src/history/traits.js';
-import { operationClassesOf } from '../analysis/operation-classes.js';
-import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
-import { endSentence, truncateMessage } from '../core/findings.js';
-import type { Violation } from '../core/verdict.js';
+import { endSentence, truncateMessage } from '../base/findings.js';
+import type { Violation } from '../base/verdict.js';
+import { operationClassesOf } from '../evidence/calls/operation-classes.js';
+import { clientOperationsOf, ENDED_OK } from '../evidence/calls/operations.js';
 
 /** Describes how an operation that was not acknowledged has ended. */
 export function quoteReply(history: History, operation: number): string {

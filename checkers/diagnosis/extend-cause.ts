@@ -1,4 +1,4 @@
-import type { Explanation } from '../core/findings.js';
+import type { Explanation } from '../base/findings.js';
 
 /**
  * Appends a deeper cause, if one is known, to a cause. The result is still a clause without a final period, so it can be

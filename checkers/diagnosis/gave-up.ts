@@ -1,6 +1,6 @@
 import type { History } from '../../src/history/history.js';
 import { WHY_TIMEOUT } from '../../src/history/recorded-why.js';
-import { nodeAt } from '../analysis/incarnations.js';
+import { nodeAt } from '../evidence/events/incarnations.js';
 
 /**
  * If a client stopped retrying or waiting for an operation, says so: `c1 gave up after 770 ms and 15 requests`. A node's

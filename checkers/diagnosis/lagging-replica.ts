@@ -1,13 +1,13 @@
 import { formatAccount } from '../../src/history/account-names.js';
 import type { History } from '../../src/history/history.js';
-import { rowsOfKind } from '../analysis/event-index.js';
-import { nodeAt } from '../analysis/incarnations.js';
-import { parseInstances, valuesDiffer } from '../analysis/paxos-fields.js';
-import { accountActionsOf } from '../analysis/postings.js';
-import { type Explanation, step } from '../core/findings.js';
-import { crossClusterTransactionsOf } from '../more/atomic-commit/two-phase-commit.js';
-import { isChosen, type VoteTally, voteRowOf } from '../more/consensus/state.js';
-import { type PaxosTrace, paxosTraceOf } from './paxos-trace.js';
+import { type Explanation, step } from '../base/findings.js';
+import { isChosen, type VoteTally, voteRowOf } from '../engines/paxos/state.js';
+import { type PaxosTrace, paxosTraceOf } from '../engines/paxos/trace.js';
+import { accountActionsOf } from '../evidence/bank/postings.js';
+import { rowsOfKind } from '../evidence/events/event-index.js';
+import { nodeAt } from '../evidence/events/incarnations.js';
+import { parseInstances, valuesDiffer } from '../evidence/protocols/paxos-fields.js';
+import { crossClusterTransactionsOf } from '../evidence/protocols/two-phase-commit.js';
 import { explainStuckTransaction } from './stuck-transaction.js';
 
 /**

@@ -1,8 +1,8 @@
 import type { History } from '../../src/history/history.js';
-import { type ReportedPosting, reportedPostingsOf } from '../analysis/postings.js';
-import { type Explanation, step } from '../core/findings.js';
-import { crossClusterTransactionsOf } from '../more/atomic-commit/two-phase-commit.js';
-import { paxosTraceOf, proposalRowOf, proposalStep } from './paxos-trace.js';
+import { type Explanation, step } from '../base/findings.js';
+import { paxosTraceOf, proposalRowOf, proposalStep } from '../engines/paxos/trace.js';
+import { type ReportedPosting, reportedPostingsOf } from '../evidence/bank/postings.js';
+import { crossClusterTransactionsOf } from '../evidence/protocols/two-phase-commit.js';
 
 /**
  * Describes what the log of a node's cluster contained for a transaction at the time of an event. Anything that a node

@@ -1,8 +1,8 @@
 import type { History } from '../../src/history/history.js';
 import type { PrintedDisagreement, PrintedLines, PrintedTotal } from '../../src/history/printed-damage.js';
-import { joinWithAnd } from '../../src/support/format-text.js';
-import type { Verdict, Violation } from '../core/verdict.js';
-import { violationsInReportOrder } from '../core/violation-order.js';
+import { joinWithAnd } from '../../src/support/text/format-text.js';
+import type { Verdict, Violation } from '../base/verdict.js';
+import { violationsInReportOrder } from '../base/violation-order.js';
 
 /**
  * Begins the first violation of an assignment output with the damage that its balances show. A checker stops at the first

@@ -1,28 +1,8 @@
 import { formatAccount } from '../../src/history/account-names.js';
 import type { History } from '../../src/history/history.js';
-import { nodeAt } from '../analysis/incarnations.js';
-import { clientOperationsOf } from '../analysis/operations.js';
-import { ownershipTimelineOf } from '../analysis/ownership.js';
-import { formatPaxosValue, isLowerBallot } from '../analysis/paxos-fields.js';
-import { involvedGroupsOf } from '../analysis/transfer-groups.js';
-import { type TransferRequest, transferRequestsOf } from '../analysis/transfer-requests.js';
-import { type Explanation, step } from '../core/findings.js';
-import { formatTimes } from '../core/format-times.js';
-import {
-  type CommitAction,
-  type CrossClusterTransaction,
-  commitActionStep,
-  crossClusterTransactionsOf,
-  firstCommitAction,
-} from '../more/atomic-commit/two-phase-commit.js';
-import { formatBallot, quorumStep, type VoteTally } from '../more/consensus/state.js';
-import {
-  freezeHeldAt,
-  type MigrationEvent,
-  migrationStep,
-  observedMigrationsOf,
-} from '../more/resharding/migrations.js';
-import { extendCause } from './extend-cause.js';
+import { type Explanation, step } from '../base/findings.js';
+import { formatTimes } from '../base/format-times.js';
+import { formatBallot, quorumStep, type VoteTally } from '../engines/paxos/state.js';
 import {
   lockHeldAt,
   type PaxosTrace,
@@ -30,7 +10,27 @@ import {
   proposalRowOf,
   proposalStep,
   transactionNamedBy,
-} from './paxos-trace.js';
+} from '../engines/paxos/trace.js';
+import { involvedGroupsOf } from '../evidence/bank/transfer-groups.js';
+import { type TransferRequest, transferRequestsOf } from '../evidence/bank/transfer-requests.js';
+import { clientOperationsOf } from '../evidence/calls/operations.js';
+import { nodeAt } from '../evidence/events/incarnations.js';
+import {
+  freezeHeldAt,
+  type MigrationEvent,
+  migrationStep,
+  observedMigrationsOf,
+} from '../evidence/protocols/migrations.js';
+import { formatPaxosValue, isLowerBallot } from '../evidence/protocols/paxos-fields.js';
+import {
+  type CommitAction,
+  type CrossClusterTransaction,
+  commitActionStep,
+  crossClusterTransactionsOf,
+  firstCommitAction,
+} from '../evidence/protocols/two-phase-commit.js';
+import { ownershipTimelineOf } from '../evidence/replicas/ownership.js';
+import { extendCause } from './extend-cause.js';
 
 /** A transfer or a migration. A migration also has an entry and a decision in the logs of both its clusters. */
 type TracedRequest = Pick<TransferRequest, 'tx' | 'row'> & { accounts: readonly string[]; groups: readonly number[] };

@@ -1,8 +1,8 @@
 import { ERROR_CODES } from '../../src/history/error-codes.js';
 import type { History } from '../../src/history/history.js';
-import { rowsOfKind } from '../analysis/event-index.js';
-import { nodeAt } from '../analysis/incarnations.js';
-import { truncateMessage } from '../core/findings.js';
+import { truncateMessage } from '../base/findings.js';
+import { rowsOfKind } from '../evidence/events/event-index.js';
+import { nodeAt } from '../evidence/events/incarnations.js';
 
 /** Describes the first message between nodes that got error 10. No client sees that error, but the sender's work is left undone. */
 export function describeUnhandledMessage(history: History): string | undefined {

@@ -1,8 +1,8 @@
 import type { History } from '../../src/history/history.js';
-import { hasOccurred } from '../analysis/observed-conditions.js';
-import { endSentence, nameLikelyCause } from '../core/findings.js';
-import { firstUntoleratedRestart } from '../core/preconditions.js';
-import type { Violation } from '../core/verdict.js';
+import { endSentence, nameLikelyCause } from '../base/findings.js';
+import type { Violation } from '../base/verdict.js';
+import { hasOccurred } from '../evidence/faults/observed-conditions.js';
+import { firstUntoleratedRestart } from '../evidence/faults/preconditions.js';
 
 /**
  * Names a crash that the system does not tolerate as the likely cause of each violation that follows the node's restart.

@@ -1,5 +1,5 @@
 import { sum } from '../../src/support/numbers.js';
-import type { ObservedBalance } from '../analysis/observed-balances.js';
+import type { ObservedBalance } from '../evidence/bank/observed-balances.js';
 import type { BalanceChange, ExpectedBalance } from './balance.js';
 import type { MoneyContext } from './context.js';
 import { transferTracesOf } from './transfer-traces.js';

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { historyFromEvents } from '../../src/history/io/hand-written.js';
-import { runChecker } from '../core/run-checker.js';
+import { runChecker } from '../verdict/run-checker.js';
 import { moneyConservation } from './checker.js';
 
 /** One step of a plan: a client invokes an operation, an operation completes, or the system settles. */

@@ -1,10 +1,10 @@
 import { HARNESS } from '../../src/history/event.js';
 import { addIfAbsent } from '../../src/support/collections.js';
 import { hasSubsetSum, subsetSums } from '../../src/support/subset-sum.js';
-import type { ObservedBalance } from '../analysis/observed-balances.js';
-import { type Diagnosis, type Explanation, nameLikelyCause, step, withAccounts } from '../core/findings.js';
-import { firstUntoleratedRestart } from '../core/preconditions.js';
-import type { ViolationStep } from '../core/verdict.js';
+import { type Diagnosis, type Explanation, nameLikelyCause, step, withAccounts } from '../base/findings.js';
+import type { ViolationStep } from '../base/verdict.js';
+import type { ObservedBalance } from '../evidence/bank/observed-balances.js';
+import { firstUntoleratedRestart } from '../evidence/faults/preconditions.js';
 import type { MoneyContext } from './context.js';
 import { checkTransferDecision } from './decision.js';
 

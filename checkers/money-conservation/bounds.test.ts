@@ -1,8 +1,8 @@
-import { readSystemSpec } from '../../src/banks/system/spec-file.js';
 import type { EventLine } from '../../src/history/event.js';
 import { historyFromEvents } from '../../src/history/io/hand-written.js';
-import { concludeRun } from '../core/obligations/conclude.js';
-import { runChecker } from '../core/run-checker.js';
+import { readSystemSpec } from '../../src/system/spec-file.js';
+import { concludeRun } from '../verdict/obligations/conclude.js';
+import { runChecker } from '../verdict/run-checker.js';
 import { moneyConservation } from './checker.js';
 
 /** Checks a run with two clusters that report no local events. Accounts `a` and `b` start with 10 each. */

@@ -1,8 +1,8 @@
 import type { History } from '../../src/history/history.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { firstAbove } from '../../src/support/numbers.js';
-import { transferOutcomesOf } from '../analysis/transfer-outcomes.js';
-import { balanceChangeOf, type TransferRequest, transferRequestsOf } from '../analysis/transfer-requests.js';
+import { transferOutcomesOf } from '../evidence/bank/transfer-outcomes.js';
+import { balanceChangeOf, type TransferRequest, transferRequestsOf } from '../evidence/bank/transfer-requests.js';
 
 /**
  * Bounds account balances using only client requests. Returns a function that sums an account's credits (`sign` 1) or

@@ -6,7 +6,7 @@ import type { EventLine } from '../../src/history/event.js';
 import { historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
 import { parseHistory } from '../../src/history/io/read.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
-import { runChecker } from '../core/run-checker.js';
+import { runChecker } from '../verdict/run-checker.js';
 import { moneyConservation } from './checker.js';
 
 const SPEC = {

@@ -1,11 +1,11 @@
 import type { SystemSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
-import { isOpenBank } from '../analysis/open-bank/calls.js';
-import { DECLINED, operationEffectsOf } from '../analysis/operation-effects.js';
-import { type Checker, type Findings, safetyRules } from '../core/checker.js';
-import type { MissedHazard } from '../core/exercise/hazards.js';
-import { unsupportedFindings } from '../core/findings.js';
+import { type Checker, type Findings, safetyRules } from '../base/checker.js';
+import { unsupportedFindings } from '../base/findings.js';
+import type { MissedHazard } from '../base/hazards.js';
+import { isOpenBank } from '../evidence/bank/calls.js';
+import { DECLINED, operationEffectsOf } from '../evidence/calls/operation-effects.js';
 import { checkBalanceOnlyBank } from './balance-only.js';
 import { createMoneyContext, type MoneyContext } from './context.js';
 import { checkOpenBankMoney } from './open-bank.js';

@@ -1,9 +1,9 @@
 import { formatAccount } from '../../src/history/account-names.js';
 import type { History } from '../../src/history/history.js';
-import { runMilestonesOf } from '../analysis/incarnations.js';
-import { ownershipTimelineOf } from '../analysis/ownership.js';
-import { formatTransfer, transferRequestsOf } from '../analysis/transfer-requests.js';
-import { createFindings, type Diagnosis, extendFindings } from '../core/findings.js';
+import { createFindings, type Diagnosis, extendFindings } from '../base/findings.js';
+import { formatTransfer, transferRequestsOf } from '../evidence/bank/transfer-requests.js';
+import { runMilestonesOf } from '../evidence/events/incarnations.js';
+import { ownershipTimelineOf } from '../evidence/replicas/ownership.js';
 
 /** The state that the rules of money-conservation share while they check one history. */
 export type MoneyContext = ReturnType<typeof createMoneyContext>;

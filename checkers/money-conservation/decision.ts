@@ -1,6 +1,6 @@
 import { addIfAbsent } from '../../src/support/collections.js';
-import type { ObservedBalance } from '../analysis/observed-balances.js';
-import { step } from '../core/findings.js';
+import { step } from '../base/findings.js';
+import type { ObservedBalance } from '../evidence/bank/observed-balances.js';
 import type { MoneyContext, TransferDecision } from './context.js';
 import { checkSufficientFunds } from './overdraft.js';
 import { checkRefusal } from './refusal.js';

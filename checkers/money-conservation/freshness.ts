@@ -1,17 +1,21 @@
 import type { History } from '../../src/history/history.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { firstAbove } from '../../src/support/numbers.js';
-import { isAlive } from '../analysis/incarnations.js';
-import { localObservedBalancesOf, type ObservedBalance, observedBalancesOf } from '../analysis/observed-balances.js';
-import { reportedPostingsOf } from '../analysis/postings.js';
-import type { TransferRequest } from '../analysis/transfer-requests.js';
-import { parseWriteSet, unpackWriteId } from '../analysis/write-set.js';
-import { step } from '../core/findings.js';
+import { step } from '../base/findings.js';
+import {
+  localObservedBalancesOf,
+  type ObservedBalance,
+  observedBalancesOf,
+} from '../evidence/bank/observed-balances.js';
+import { reportedPostingsOf } from '../evidence/bank/postings.js';
+import type { TransferRequest } from '../evidence/bank/transfer-requests.js';
+import { isAlive } from '../evidence/events/incarnations.js';
 import {
   commitActionStep,
   crossClusterTransactionsOf,
   firstCommitAction,
-} from '../more/atomic-commit/two-phase-commit.js';
+} from '../evidence/protocols/two-phase-commit.js';
+import { parseWriteSet, unpackWriteId } from '../evidence/versions/write-set.js';
 import { balanceStep, formatBalanceSource, reportWrongBalance } from './balance.js';
 import type { MoneyContext } from './context.js';
 

@@ -12,7 +12,9 @@ import {
   subtractExact,
   sumExact,
 } from '../../src/support/exact-numbers.js';
-import { hasEndedUnsettled } from '../analysis/final-reads.js';
+import type { Findings } from '../base/checker.js';
+import { type Diagnosis, nameLikelyCause } from '../base/findings.js';
+import type { Violation } from '../base/verdict.js';
 import {
   type AccountSums,
   accountSumsOf,
@@ -22,7 +24,9 @@ import {
   sagaSumsOf,
   surplusOf,
   totalRangeAt,
-} from '../analysis/open-bank/account-sums.js';
+} from '../engines/bank/account-sums.js';
+import { describeFinalError, finalBankStateOf } from '../engines/bank/final-state.js';
+import { createPrefixSearch, matchAnyPrefix, TOO_MANY_DOUBTS } from '../engines/bank/prefixes.js';
 import {
   type BankCall,
   isUnbalanced,
@@ -30,16 +34,12 @@ import {
   type ReadCall,
   refuteLimits,
   type TransferCall,
-} from '../analysis/open-bank/calls.js';
-import { areStampsConfirmed } from '../analysis/open-bank/evidence.js';
-import { describeFinalError, finalBankStateOf } from '../analysis/open-bank/final-state.js';
-import { callStep, formatBalanceList, formatCallResult, formatTransferCall } from '../analysis/open-bank/format.js';
-import { changeBy, debitsOf, totalChangeBy } from '../analysis/open-bank/legs.js';
-import { createPrefixSearch, matchAnyPrefix, TOO_MANY_DOUBTS } from '../analysis/open-bank/prefixes.js';
-import type { Findings } from '../core/checker.js';
-import { type Diagnosis, nameLikelyCause } from '../core/findings.js';
-import { NOT_SETTLED } from '../core/preconditions.js';
-import type { Violation } from '../core/verdict.js';
+} from '../evidence/bank/calls.js';
+import { callStep, formatBalanceList, formatCallResult, formatTransferCall } from '../evidence/bank/format.js';
+import { changeBy, debitsOf, totalChangeBy } from '../evidence/bank/legs.js';
+import { areStampsConfirmed } from '../evidence/bank/order-evidence.js';
+import { NOT_SETTLED } from '../evidence/faults/preconditions.js';
+import { hasEndedUnsettled } from '../evidence/replicas/final-reads.js';
 import { createMoneyContext, type MoneyContext } from './context.js';
 import { checkReadTotals, formatTotals } from './read-total.js';
 

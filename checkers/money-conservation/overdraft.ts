@@ -1,8 +1,8 @@
 import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
-import { finalReadsOf } from '../analysis/final-reads.js';
-import type { ObservedBalance } from '../analysis/observed-balances.js';
-import { transferOutcomesOf } from '../analysis/transfer-outcomes.js';
-import { nameCause, step } from '../core/findings.js';
+import { nameCause, step } from '../base/findings.js';
+import type { ObservedBalance } from '../evidence/bank/observed-balances.js';
+import { transferOutcomesOf } from '../evidence/bank/transfer-outcomes.js';
+import { finalReadsOf } from '../evidence/replicas/final-reads.js';
 import { createRunningTotals } from './bounds.js';
 import { formatDecidingNode, type MoneyContext, type TransferDecision } from './context.js';
 

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { type HandWrittenEvent, historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
-import { runChecker } from '../core/run-checker.js';
+import { runChecker } from '../verdict/run-checker.js';
 import { moneyConservation } from './checker.js';
 
 /** A serial bank with the operations of Jepsen's bank test: transfers, and reads of all accounts. */

@@ -10,9 +10,9 @@ import {
   sumExact,
   toExactNumber,
 } from '../../src/support/exact-numbers.js';
-import { isBalanceMap, isReadOfAll } from '../analysis/open-bank/calls.js';
-import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
-import { type Explanation, nameLikelyCause, step } from '../core/findings.js';
+import { type Explanation, nameLikelyCause, step } from '../base/findings.js';
+import { isBalanceMap, isReadOfAll } from '../evidence/bank/calls.js';
+import { clientOperationsOf, ENDED_OK } from '../evidence/calls/operations.js';
 import type { MoneyContext } from './context.js';
 
 /** What is known about a bank that Touchstone ran. An imported log has only its configuration and its reads. */

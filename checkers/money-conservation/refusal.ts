@@ -1,9 +1,9 @@
 import { addIfAbsent } from '../../src/support/collections.js';
-import { observedBalancesOf } from '../analysis/observed-balances.js';
-import { lastRepliesOf } from '../analysis/replies.js';
-import { step, withCause } from '../core/findings.js';
-import { findUntoleratedFault, firstStateLoss } from '../core/preconditions.js';
-import { explainStaleRead } from '../diagnosis/stale-read.js';
+import { step, withCause } from '../base/findings.js';
+import { explainStaleRead } from '../engines/paxos/explain-stale-read.js';
+import { observedBalancesOf } from '../evidence/bank/observed-balances.js';
+import { lastRepliesOf } from '../evidence/calls/replies.js';
+import { findUntoleratedFault, firstStateLoss } from '../evidence/faults/preconditions.js';
 import { createRunningTotals } from './bounds.js';
 import { formatDecidingNode, type MoneyContext, type TransferDecision } from './context.js';
 

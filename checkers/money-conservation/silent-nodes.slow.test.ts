@@ -6,10 +6,10 @@ import { historyFromEvents, minimalHeader } from '../../src/history/io/hand-writ
 import { parseHistory } from '../../src/history/io/read.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { type TwoClusterBug, twoClusterHistory } from '../../test/support/run/two-cluster-bank.js';
-import { countAsPassIfHeld } from '../core/exercise/hazards.js';
-import { runChecker } from '../core/run-checker.js';
+import { countAsPassIfHeld } from '../base/hazards.js';
 import { exactlyOnce } from '../more/exactly-once/checker.js';
 import { replicaAgreement } from '../more/replica-agreement/checker.js';
+import { runChecker } from '../verdict/run-checker.js';
 import { moneyConservation } from './checker.js';
 
 const SEEDS = [1, 2, 3, 4, 5];

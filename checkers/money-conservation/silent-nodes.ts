@@ -1,11 +1,11 @@
 import { getOrCreate } from '../../src/support/collections.js';
 import { sum } from '../../src/support/numbers.js';
-import { type FinalBalance, type FinalDump, finalReadsOf } from '../analysis/final-reads.js';
-import type { ObservedBalance } from '../analysis/observed-balances.js';
-import { committedHeldAmount, transferOutcomesOf } from '../analysis/transfer-outcomes.js';
-import { balanceChangeOf, rejectedAt } from '../analysis/transfer-requests.js';
-import { type Explanation, step } from '../core/findings.js';
-import { firstStateLoss, whyNoFinalState, whyNoQuorum } from '../core/preconditions.js';
+import { type Explanation, step } from '../base/findings.js';
+import type { ObservedBalance } from '../evidence/bank/observed-balances.js';
+import { committedHeldAmount, transferOutcomesOf } from '../evidence/bank/transfer-outcomes.js';
+import { balanceChangeOf, rejectedAt } from '../evidence/bank/transfer-requests.js';
+import { firstStateLoss, whyNoFinalState, whyNoQuorum } from '../evidence/faults/preconditions.js';
+import { type FinalBalance, type FinalDump, finalReadsOf } from '../evidence/replicas/final-reads.js';
 import { type BalanceChange, checkObservedBalance, type ExpectedBalance, skipUnversionedBalance } from './balance.js';
 import { createExpectedFromMessages } from './balance-from-messages.js';
 import type { MoneyContext } from './context.js';

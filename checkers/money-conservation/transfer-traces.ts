@@ -1,24 +1,24 @@
 import type { History } from '../../src/history/history.js';
 import { createFieldScanner, parseIntegerAt } from '../../src/history/json/field-scanner.js';
 import { addIfAbsent, appendCompact, getOrCreate } from '../../src/support/collections.js';
-import { consumptionOf } from '../analysis/consumption.js';
-import { rowsOfKind } from '../analysis/event-index.js';
-import { finalReadsOf } from '../analysis/final-reads.js';
-import { isAlive, liveNodesOf, nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
-import { oncePerHistory } from '../analysis/once-per-history.js';
-import { type ReportedPosting, reportedPostingsOf } from '../analysis/postings.js';
-import { owningGroupOf } from '../analysis/transfer-groups.js';
-import { transferOutcomesOf } from '../analysis/transfer-outcomes.js';
+import { nameCause, step } from '../base/findings.js';
+import { formatTimes } from '../base/format-times.js';
+import { oncePerHistory } from '../base/once-per-history.js';
+import type { ViolationStep } from '../base/verdict.js';
+import { type ReportedPosting, reportedPostingsOf } from '../evidence/bank/postings.js';
+import { owningGroupOf } from '../evidence/bank/transfer-groups.js';
+import { transferOutcomesOf } from '../evidence/bank/transfer-outcomes.js';
 import {
   balanceChangeOf,
   rejectedAt,
   type TransferRequest,
   transferRequestsOf,
-} from '../analysis/transfer-requests.js';
-import { nameCause, step } from '../core/findings.js';
-import { formatTimes } from '../core/format-times.js';
-import { whyNoFinalState, whyNoQuorum } from '../core/preconditions.js';
-import type { ViolationStep } from '../core/verdict.js';
+} from '../evidence/bank/transfer-requests.js';
+import { consumptionOf } from '../evidence/events/consumption.js';
+import { rowsOfKind } from '../evidence/events/event-index.js';
+import { isAlive, liveNodesOf, nodeAt, runMilestonesOf } from '../evidence/events/incarnations.js';
+import { whyNoFinalState, whyNoQuorum } from '../evidence/faults/preconditions.js';
+import { finalReadsOf } from '../evidence/replicas/final-reads.js';
 import type { MoneyContext } from './context.js';
 
 /** Everything that happened to one transfer on its way between accounts. Each list is in history order. */

@@ -1,7 +1,7 @@
 import { hasSubsetSum } from '../../src/support/subset-sum.js';
-import { finalReadsOf, hasEndedUnsettled } from '../analysis/final-reads.js';
-import { observedBalancesOf } from '../analysis/observed-balances.js';
-import { findUntoleratedFault, firstStateLoss } from '../core/preconditions.js';
+import { observedBalancesOf } from '../evidence/bank/observed-balances.js';
+import { findUntoleratedFault, firstStateLoss } from '../evidence/faults/preconditions.js';
+import { finalReadsOf, hasEndedUnsettled } from '../evidence/replicas/final-reads.js';
 import { checkObservedBalance } from './balance.js';
 import type { MoneyContext } from './context.js';
 import { createExpectedFromRequests } from './silent-nodes.js';

@@ -2,11 +2,13 @@ import type { History } from '../../src/history/history.js';
 import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
 import { firstAbove, sum } from '../../src/support/numbers.js';
 import { hasSubsetSum } from '../../src/support/subset-sum.js';
-import { finalReadsOf } from '../analysis/final-reads.js';
-import { type ObservedBalance, observedBalancesOf } from '../analysis/observed-balances.js';
-import { clientOperationsOf } from '../analysis/operations.js';
-import { postingKeyOf, reportedPostingsOf } from '../analysis/postings.js';
-import { balanceChangeOf, type TransferRequest, transferRequestsOf } from '../analysis/transfer-requests.js';
+import { step } from '../base/findings.js';
+import { type ObservedBalance, observedBalancesOf } from '../evidence/bank/observed-balances.js';
+import { postingKeyOf, reportedPostingsOf } from '../evidence/bank/postings.js';
+import { balanceChangeOf, type TransferRequest, transferRequestsOf } from '../evidence/bank/transfer-requests.js';
+import { clientOperationsOf } from '../evidence/calls/operations.js';
+import { firstUntoleratedCrash, whyNoFinalState } from '../evidence/faults/preconditions.js';
+import { finalReadsOf } from '../evidence/replicas/final-reads.js';
 import {
   isSequenceNumber,
   type ObservedWriteSet,
@@ -14,9 +16,7 @@ import {
   unpackWriteId,
   writeSetContains,
   writeStreamsOf,
-} from '../analysis/write-set.js';
-import { step } from '../core/findings.js';
-import { firstUntoleratedCrash, whyNoFinalState } from '../core/preconditions.js';
+} from '../evidence/versions/write-set.js';
 import { type BalanceChange, checkObservedBalance, type ExpectedBalance } from './balance.js';
 import type { MoneyContext } from './context.js';
 import { checkTransferDecision } from './decision.js';

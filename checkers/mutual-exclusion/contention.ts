@@ -1,6 +1,6 @@
 import type { History } from '../../src/history/history.js';
-import { measureExercise } from '../core/exercise/exercise.js';
-import type { MissedHazard } from '../core/exercise/hazards.js';
+import type { MissedHazard } from '../base/hazards.js';
+import { measureExercise } from '../evidence/exercise/exercise.js';
 import type { CriticalSection } from './sections.js';
 
 /**

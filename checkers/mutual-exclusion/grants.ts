@@ -9,9 +9,9 @@ import type { History } from '../../src/history/history.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { isExactNumber } from '../../src/support/exact-numbers.js';
 import { firstAbove } from '../../src/support/numbers.js';
-import { rowsOfKind } from '../analysis/event-index.js';
-import { nodeAt } from '../analysis/incarnations.js';
-import { oncePerHistory } from '../analysis/once-per-history.js';
+import { oncePerHistory } from '../base/once-per-history.js';
+import { rowsOfKind } from '../evidence/events/event-index.js';
+import { nodeAt } from '../evidence/events/incarnations.js';
 
 /** An event at which a process uses a token. The token is new to it since the event `since`. */
 export interface TokenNeed {

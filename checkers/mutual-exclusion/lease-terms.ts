@@ -2,11 +2,11 @@ import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { parseDuration } from '../../src/support/parse-duration.js';
-import { rowsOfKind } from '../analysis/event-index.js';
-import { nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
-import { memberEvidenceOf } from '../analysis/member-order.js';
-import { oncePerHistory } from '../analysis/once-per-history.js';
-import { faultInstancesOf } from '../core/exercise/faults.js';
+import { oncePerHistory } from '../base/once-per-history.js';
+import { rowsOfKind } from '../evidence/events/event-index.js';
+import { nodeAt, runMilestonesOf } from '../evidence/events/incarnations.js';
+import { faultInstancesOf } from '../evidence/faults/fault-impact.js';
+import { memberEvidenceOf } from '../evidence/members/member-order.js';
 import type { CriticalSection } from './sections.js';
 
 /** When a lease ends, and whether its holder was still inside at some moment. All times are in ns. */

@@ -3,14 +3,14 @@ import type { History } from '../../src/history/history.js';
 import { readNamedField } from '../../src/history/rename.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { parseDuration } from '../../src/support/parse-duration.js';
-import { actorAt, UNKNOWN_MEMBER } from '../analysis/asked-members.js';
-import { formatIncarnation, isAlive, nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
-import { isAdapterEvent, isPrintedEvent, mayBeReordered } from '../analysis/member-order.js';
-import { nodesNeverReporting } from '../analysis/omitted-events.js';
-import type { Findings } from '../core/checker.js';
-import { faultImpactOf } from '../core/exercise/faults.js';
-import { createFindings, type Diagnosis, extendFindings, step } from '../core/findings.js';
-import { whyNoFinalState } from '../core/preconditions.js';
+import type { Findings } from '../base/checker.js';
+import { createFindings, type Diagnosis, extendFindings, step } from '../base/findings.js';
+import { formatIncarnation, isAlive, nodeAt, runMilestonesOf } from '../evidence/events/incarnations.js';
+import { nodesNeverReporting } from '../evidence/events/omitted-events.js';
+import { faultImpactOf } from '../evidence/faults/fault-impact.js';
+import { whyNoFinalState } from '../evidence/faults/preconditions.js';
+import { actorAt, UNKNOWN_MEMBER } from '../evidence/members/asked-members.js';
+import { isAdapterEvent, isPrintedEvent, mayBeReordered } from '../evidence/members/member-order.js';
 import {
   durationAfter,
   endOf,

@@ -3,12 +3,17 @@ import type { History } from '../../src/history/history.js';
 import { isUpdateIn } from '../../src/history/updates.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { firstAbove } from '../../src/support/numbers.js';
-import { actorAt } from '../analysis/asked-members.js';
-import { rowsOfKind } from '../analysis/event-index.js';
-import { nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
-import { hasOutlastedSettleLimit, isPrintedEvent, mayBeReordered, memberEvidenceOf } from '../analysis/member-order.js';
-import { oncePerHistory } from '../analysis/once-per-history.js';
-import { clientOperationsOf } from '../analysis/operations.js';
+import { oncePerHistory } from '../base/once-per-history.js';
+import { clientOperationsOf } from '../evidence/calls/operations.js';
+import { rowsOfKind } from '../evidence/events/event-index.js';
+import { nodeAt, runMilestonesOf } from '../evidence/events/incarnations.js';
+import { actorAt } from '../evidence/members/asked-members.js';
+import {
+  hasOutlastedSettleLimit,
+  isPrintedEvent,
+  mayBeReordered,
+  memberEvidenceOf,
+} from '../evidence/members/member-order.js';
 import { describeUnreadLeave } from './printed.js';
 import type { CriticalSection } from './sections.js';
 

@@ -1,7 +1,7 @@
 import type { History } from '../../src/history/history.js';
-import { formatIncarnation } from '../analysis/incarnations.js';
-import { type Diagnosis, type FindingsBuilder, step } from '../core/findings.js';
-import type { ViolationStep } from '../core/verdict.js';
+import { type Diagnosis, type FindingsBuilder, step } from '../base/findings.js';
+import type { ViolationStep } from '../base/verdict.js';
+import { formatIncarnation } from '../evidence/events/incarnations.js';
 import { formatPrintHint, wasReleasedBy, whyOverlapIsUncertain, whySectionsAreUnordered } from './members.js';
 import {
   isPrintedHandover,

@@ -4,14 +4,14 @@ import type { History } from '../../src/history/history.js';
 import { readNamedField } from '../../src/history/rename.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { firstAbove } from '../../src/support/numbers.js';
-import { rowsOfKind } from '../analysis/event-index.js';
-import type { MemberEvent } from '../analysis/member-events.js';
-import { isPrintedEvent, memberEvidenceOf } from '../analysis/member-order.js';
-import { requestsByServerOf } from '../analysis/node-answers.js';
-import { oncePerHistory } from '../analysis/once-per-history.js';
-import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
-import { faultInstancesOf } from '../core/exercise/faults.js';
-import type { FindingsBuilder } from '../core/findings.js';
+import type { FindingsBuilder } from '../base/findings.js';
+import { oncePerHistory } from '../base/once-per-history.js';
+import { requestsByServerOf } from '../evidence/availability/node-answers.js';
+import { clientOperationsOf, ENDED_OK } from '../evidence/calls/operations.js';
+import { rowsOfKind } from '../evidence/events/event-index.js';
+import { faultInstancesOf } from '../evidence/faults/fault-impact.js';
+import type { MemberEvent } from '../evidence/members/member-events.js';
+import { isPrintedEvent, memberEvidenceOf } from '../evidence/members/member-order.js';
 import type { CriticalSection } from './sections.js';
 
 /** What differs if critical sections are read from printed lines, which were not written to mark them. */

@@ -1,8 +1,8 @@
 import type { MutualExclusionSpec } from '../../src/history/header.js';
 import { getOrCreate } from '../../src/support/collections.js';
-import { consumptionOf, createConsumptionCursor } from '../analysis/consumption.js';
-import { formatIncarnation } from '../analysis/incarnations.js';
-import { type FindingsBuilder, step } from '../core/findings.js';
+import { type FindingsBuilder, step } from '../base/findings.js';
+import { consumptionOf, createConsumptionCursor } from '../evidence/events/consumption.js';
+import { formatIncarnation } from '../evidence/events/incarnations.js';
 import { mayMissReceipts } from './members.js';
 import type { CriticalSection } from './sections.js';
 

@@ -3,10 +3,10 @@ import type { History } from '../../src/history/history.js';
 import { readNamedField } from '../../src/history/rename.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { getOrCreate } from '../../src/support/collections.js';
-import { formatIncarnation } from '../analysis/incarnations.js';
-import { isAdapterEvent, isPrintedEvent } from '../analysis/member-order.js';
-import { nodesNeverReporting, nodesOmittingEvent } from '../analysis/omitted-events.js';
-import { type FindingsBuilder, step } from '../core/findings.js';
+import { type FindingsBuilder, step } from '../base/findings.js';
+import { formatIncarnation } from '../evidence/events/incarnations.js';
+import { nodesNeverReporting, nodesOmittingEvent } from '../evidence/events/omitted-events.js';
+import { isAdapterEvent, isPrintedEvent } from '../evidence/members/member-order.js';
 
 /**
  * One request for the critical section. `requested`, `entered` and `left` are events, absent if they never happened.

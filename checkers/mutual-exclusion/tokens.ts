@@ -3,11 +3,11 @@ import type { History } from '../../src/history/history.js';
 import { readNamedField } from '../../src/history/rename.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { isExactNumber } from '../../src/support/exact-numbers.js';
-import { rowsOfKind } from '../analysis/event-index.js';
-import { formatIncarnation, nodeAt } from '../analysis/incarnations.js';
-import { isAdapterEvent, mayBeReordered } from '../analysis/member-order.js';
-import { oncePerHistory } from '../analysis/once-per-history.js';
-import { type FindingsBuilder, step } from '../core/findings.js';
+import { type FindingsBuilder, step } from '../base/findings.js';
+import { oncePerHistory } from '../base/once-per-history.js';
+import { rowsOfKind } from '../evidence/events/event-index.js';
+import { formatIncarnation, nodeAt } from '../evidence/events/incarnations.js';
+import { isAdapterEvent, mayBeReordered } from '../evidence/members/member-order.js';
 import { createGrantFinder, listCarriers, type TokenNeed } from './grants.js';
 import { formatLock, lockAt } from './sections.js';
 

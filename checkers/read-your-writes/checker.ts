@@ -1,7 +1,9 @@
 import type { History } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
-import { isOpenBank } from '../analysis/open-bank/calls.js';
-import { checkBankFreshness } from '../analysis/open-bank/freshness.js';
+import { type Checker, type Findings, safetyRules } from '../base/checker.js';
+import { step } from '../base/findings.js';
+import { checkBankFreshness } from '../engines/bank/freshness.js';
+import { checkStore, isStoreHistory } from '../engines/stores/check.js';
 import {
   createSessionFindings,
   describeSessionWrite,
@@ -9,13 +11,11 @@ import {
   formatSessionResult,
   sessionClientOf,
   sessionNodeOf,
-} from '../analysis/sessions/findings.js';
-import { type SessionAnalysis, sessionAnalysisOf } from '../analysis/sessions/log.js';
-import { followSessions } from '../analysis/sessions/required-writes.js';
-import type { SessionStep } from '../analysis/sessions/steps.js';
-import { checkStore, isStoreHistory } from '../analysis/stores/check.js';
-import { type Checker, type Findings, safetyRules } from '../core/checker.js';
-import { step } from '../core/findings.js';
+} from '../engines/versions/findings.js';
+import { followSessions } from '../engines/versions/required-writes.js';
+import { isOpenBank } from '../evidence/bank/calls.js';
+import { type SessionAnalysis, sessionAnalysisOf } from '../evidence/versions/log.js';
+import type { SessionStep } from '../evidence/versions/steps.js';
 
 /**
  * Read your writes (Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", 1994): a read must

@@ -3,7 +3,7 @@ import { createTransactionsBuilder } from '../../src/history/transactions/builde
 import { setTransactions } from '../../src/history/transactions/from-history.js';
 import { TX_OUTCOME } from '../../src/history/transactions/model.js';
 import { historyOfStoreCalls, parseStoreCalls } from '../../test/support/checkers/store-histories.js';
-import { runChecker } from '../core/run-checker.js';
+import { runChecker } from '../verdict/run-checker.js';
 import { serializability } from './checker.js';
 
 type Micro = ['append', string, number] | ['r', string, number[]];

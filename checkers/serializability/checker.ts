@@ -2,15 +2,12 @@ import type { History } from '../../src/history/history.js';
 import { transactionsOf } from '../../src/history/transactions/from-history.js';
 import { INITIAL_VERSION, MICRO_OP, type Transactions, TX_OUTCOME } from '../../src/history/transactions/model.js';
 import { describeAmbiguousInitialValue } from '../../src/history/transactions/preloaded.js';
-import { isOpenBank } from '../analysis/open-bank/calls.js';
-import { describeMismatchedReply } from '../analysis/transaction-replies.js';
-import type { Checker, Findings, TimeBudget } from '../core/checker.js';
-import { createFindings, uncheckedFindings, unsupportedFindings } from '../core/findings.js';
-import { createSearchBudget, type SearchBudget } from '../core/search-budget.js';
-import type { CoverageFacts } from '../core/verdict.js';
-import { ANOMALY_DESCRIPTIONS } from './anomalies.js';
-import { describeMissedConflict, hasConcurrentConflict } from './conflicts.js';
-import { checkKnownOrder } from './known-order/check.js';
+import type { Checker, Findings, TimeBudget } from '../base/checker.js';
+import { createFindings, uncheckedFindings, unsupportedFindings } from '../base/findings.js';
+import { createSearchBudget, type SearchBudget } from '../base/search-budget.js';
+import type { CoverageFacts } from '../base/verdict.js';
+import { ANOMALY_DESCRIPTIONS } from '../engines/transactions/anomalies.js';
+import { checkKnownOrder } from '../engines/transactions/known-order/check.js';
 import {
   ISOLATION_LEVELS,
   type IsolationLevel,
@@ -19,14 +16,17 @@ import {
   READ_UNCOMMITTED,
   SELECTABLE_LEVELS,
   type SelectableLevel,
-} from './levels.js';
+} from '../engines/transactions/levels.js';
+import { checkReadUncommitted } from '../engines/transactions/read-uncommitted.js';
+import { reportAnomaly } from '../engines/transactions/report-anomaly.js';
+import type { IsolationResult } from '../engines/transactions/result.js';
+import { noCertificate } from '../engines/transactions/result.js';
+import { checkUnknownOrder } from '../engines/transactions/unknown-order/check.js';
+import { isOpenBank } from '../evidence/bank/calls.js';
+import { describeMismatchedReply } from '../evidence/calls/transaction-replies.js';
+import { describeMissedConflict, hasConcurrentConflict } from './conflicts.js';
 import { checkOpenBankIsolation } from './open-bank.js';
-import { checkReadUncommitted } from './read-uncommitted.js';
 import { checkRegisters, mayHaveRegisters } from './registers.js';
-import { reportAnomaly } from './report-anomaly.js';
-import type { IsolationResult } from './result.js';
-import { noCertificate } from './result.js';
-import { checkUnknownOrder } from './unknown-order/check.js';
 
 /**
  * Checks transactions at any isolation level from read uncommitted to strict serializability (see levels.ts). It uses

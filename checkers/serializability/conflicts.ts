@@ -1,7 +1,7 @@
 import type { History } from '../../src/history/history.js';
 import { MICRO_OP, type Transactions } from '../../src/history/transactions/model.js';
-import type { OpenBank } from '../analysis/open-bank/calls.js';
-import type { MissedHazard } from '../core/exercise/hazards.js';
+import type { MissedHazard } from '../base/hazards.js';
+import type { OpenBank } from '../evidence/bank/calls.js';
 
 /** Isolation is at risk only if two transactions run at the same time, use the same key, and one of them writes it. */
 export function describeMissedConflict({ header }: History): MissedHazard {

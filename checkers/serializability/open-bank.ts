@@ -7,22 +7,22 @@
 import { declaredLevelOf } from '../../src/history/bank-consistency.js';
 import type { History } from '../../src/history/history.js';
 import { isNegative } from '../../src/support/exact-numbers.js';
-import { accountSumsOf, findUnreachableBalance, surplusOf, totalRangeAt } from '../analysis/open-bank/account-sums.js';
-import { type BankCall, listReadsOfTransfers, openBankOf, refuteLimits } from '../analysis/open-bank/calls.js';
-import { areStampsConfirmed, bankEvidenceOf } from '../analysis/open-bank/evidence.js';
-import { finalBankStateOf } from '../analysis/open-bank/final-state.js';
-import { callStep, formatCallResult } from '../analysis/open-bank/format.js';
-import { guessSerialOrder } from '../analysis/open-bank/serial-order.js';
-import type { Findings, TimeBudget } from '../core/checker.js';
-import { createFindings, type Diagnosis } from '../core/findings.js';
-import { explainBankAnomaly } from '../diagnosis/bank-anomaly.js';
-import { checkOpenBankOrder, isLinearizableBank, toAccountGroup } from '../more/linearizability/bank/open-bank.js';
-import { createBankPartition } from '../more/linearizability/bank/partitions.js';
-import { DEFAULT_SEARCH_LIMITS, type SearchLimits, searchInTurns } from '../more/linearizability/take-turns.js';
-import { findEarlyFork } from './bank-fork.js';
-import { findSessionOrder } from './bank-sessions.js';
+import type { Findings, TimeBudget } from '../base/checker.js';
+import { createFindings, type Diagnosis } from '../base/findings.js';
+import { accountSumsOf, findUnreachableBalance, surplusOf, totalRangeAt } from '../engines/bank/account-sums.js';
+import { finalBankStateOf } from '../engines/bank/final-state.js';
+import { explainBankAnomaly } from '../engines/bank/likely-anomaly.js';
+import { checkOpenBankOrder, isLinearizableBank, toAccountGroup } from '../engines/bank/linearization/check.js';
+import { createBankPartition } from '../engines/bank/linearization/partitions.js';
+import { findEarlyFork } from '../engines/bank/long-fork.js';
+import { guessSerialOrder } from '../engines/bank/serial-order.js';
+import { findSessionOrder } from '../engines/bank/session-order.js';
+import { DEFAULT_SEARCH_LIMITS, type SearchLimits, searchInTurns } from '../engines/order/take-turns.js';
+import { levelImplies, type SelectableLevel } from '../engines/transactions/levels.js';
+import { type BankCall, listReadsOfTransfers, openBankOf, refuteLimits } from '../evidence/bank/calls.js';
+import { callStep, formatCallResult } from '../evidence/bank/format.js';
+import { areStampsConfirmed, bankEvidenceOf } from '../evidence/bank/order-evidence.js';
 import { describeMissedConflict, hasConcurrentBankConflict } from './conflicts.js';
-import { levelImplies, type SelectableLevel } from './levels.js';
 
 const RULE = 'no-order';
 /** About a second. Without real time, more work seldom decides. */

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { historyOfStoreCalls, parseStoreCalls } from '../../test/support/checkers/store-histories.js';
-import { runChecker } from '../core/run-checker.js';
+import { runChecker } from '../verdict/run-checker.js';
 import { serializability } from './checker.js';
 
 function verdictOf(calls: string): string {

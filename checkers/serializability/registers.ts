@@ -11,14 +11,14 @@ import { objectLogOf } from '../../src/history/object-log.js';
 import { isConvertedLog } from '../../src/history/transactions/from-history.js';
 import { hasTxnOperations } from '../../src/history/transactions/from-txn-operations.js';
 import type { Transactions } from '../../src/history/transactions/model.js';
-import { convertToTransactions } from '../analysis/stores/as-transactions.js';
-import { checkStoreLogs, isStoreHistory } from '../analysis/stores/check.js';
-import { ACCESS } from '../analysis/stores/log.js';
-import { withLikeliestSources } from '../analysis/stores/resolve.js';
-import { describeUnnamedKey, findUnnamedKey } from '../analysis/stores/unnamed-keys.js';
-import type { Checker, Findings } from '../core/checker.js';
-import { uncheckedFindings, unsupportedFindings } from '../core/findings.js';
-import { noCertificate } from './result.js';
+import type { Checker, Findings } from '../base/checker.js';
+import { uncheckedFindings, unsupportedFindings } from '../base/findings.js';
+import { checkStoreLogs, isStoreHistory } from '../engines/stores/check.js';
+import { withLikeliestSources } from '../engines/stores/resolve.js';
+import { noCertificate } from '../engines/transactions/result.js';
+import { convertToTransactions } from '../evidence/stores/as-transactions.js';
+import { ACCESS } from '../evidence/stores/log.js';
+import { describeUnnamedKey, findUnnamedKey } from '../evidence/stores/unnamed-keys.js';
 
 const PROPERTY = { rule: 'G2-item', holds: 'satisfies the level causal', fails: 'violates the level causal' };
 

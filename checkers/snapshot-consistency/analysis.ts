@@ -7,13 +7,13 @@ import { ownFieldAt } from '../../src/history/meaning.js';
 import type { SnapshotSpec } from '../../src/history/snapshot-spec.js';
 import { traitsOf } from '../../src/history/traits.js';
 import type { ExactNumber } from '../../src/support/exact-numbers.js';
-import { consumptionOf, possibleConsumptionOf } from '../analysis/consumption.js';
-import { nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
-import { memberEvidenceOf } from '../analysis/member-order.js';
-import { nodesOmittingEvent, reportingNodes } from '../analysis/omitted-events.js';
-import { clientOperationsOf } from '../analysis/operations.js';
-import { formatTransferTerms } from '../analysis/transfer-requests.js';
-import type { Diagnosis, FindingsBuilder } from '../core/findings.js';
+import type { Diagnosis, FindingsBuilder } from '../base/findings.js';
+import { formatTransferTerms } from '../evidence/bank/transfer-requests.js';
+import { clientOperationsOf } from '../evidence/calls/operations.js';
+import { consumptionOf, possibleConsumptionOf } from '../evidence/events/consumption.js';
+import { nodeAt, runMilestonesOf } from '../evidence/events/incarnations.js';
+import { nodesOmittingEvent, reportingNodes } from '../evidence/events/omitted-events.js';
+import { memberEvidenceOf } from '../evidence/members/member-order.js';
 import { snapshotNamesOf } from './names.js';
 
 /** The snapshots of a history and the transfers that they cut. An absent event is -1, and an unknown number is NaN. */

@@ -7,7 +7,14 @@ import { declaredLevelOf } from '../../src/history/bank-consistency.js';
 import type { Header } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { absExact, isPositive } from '../../src/support/exact-numbers.js';
-import { surplusOf } from '../analysis/open-bank/account-sums.js';
+import type { Findings, TimeBudget } from '../base/checker.js';
+import { createFindings, type Diagnosis } from '../base/findings.js';
+import { surplusOf } from '../engines/bank/account-sums.js';
+import { finalBankStateOf } from '../engines/bank/final-state.js';
+import { isLinearizableBank } from '../engines/bank/linearization/check.js';
+import { hasIndependentNodes, mayHaveOneOrder } from '../engines/bank/one-order.js';
+import { matchAnyPrefix, type PrefixMatch, TOO_MANY_DOUBTS } from '../engines/bank/prefixes.js';
+import { findMovements } from '../engines/bank/subsets.js';
 import {
   isOpenBank,
   limitsOf,
@@ -15,16 +22,9 @@ import {
   type OpenBank,
   openBankOf,
   type ReadCall,
-} from '../analysis/open-bank/calls.js';
-import { areStampsConfirmed } from '../analysis/open-bank/evidence.js';
-import { finalBankStateOf } from '../analysis/open-bank/final-state.js';
-import { callStep, formatCallResult } from '../analysis/open-bank/format.js';
-import { hasIndependentNodes, mayHaveOneOrder } from '../analysis/open-bank/one-order.js';
-import { matchAnyPrefix, type PrefixMatch, TOO_MANY_DOUBTS } from '../analysis/open-bank/prefixes.js';
-import { findMovements } from '../analysis/open-bank/subsets.js';
-import type { Findings, TimeBudget } from '../core/checker.js';
-import { createFindings, type Diagnosis } from '../core/findings.js';
-import { isLinearizableBank } from '../more/linearizability/bank/open-bank.js';
+} from '../evidence/bank/calls.js';
+import { callStep, formatCallResult } from '../evidence/bank/format.js';
+import { areStampsConfirmed } from '../evidence/bank/order-evidence.js';
 
 const RULE = 'torn-read';
 const SUBSET_STEPS = 1e7;

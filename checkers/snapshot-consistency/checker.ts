@@ -3,10 +3,10 @@ import type { History } from '../../src/history/history.js';
 import { listAllMembers } from '../../src/history/member-lists.js';
 import type { SnapshotSpec } from '../../src/history/snapshot-spec.js';
 import { traitsOf } from '../../src/history/traits.js';
-import { runMilestonesOf } from '../analysis/incarnations.js';
-import { type Checker, type Findings, livenessRules, safetyRules, type TimeBudget } from '../core/checker.js';
-import { createFindings, type FindingsBuilder, unsupportedFindings } from '../core/findings.js';
-import { formatBrokenAssumption } from '../core/preconditions.js';
+import { type Checker, type Findings, livenessRules, safetyRules, type TimeBudget } from '../base/checker.js';
+import { createFindings, type FindingsBuilder, unsupportedFindings } from '../base/findings.js';
+import { runMilestonesOf } from '../evidence/events/incarnations.js';
+import { formatBrokenAssumption } from '../evidence/faults/preconditions.js';
 import {
   type ChannelState,
   createSnapshotContext,

@@ -1,10 +1,10 @@
 import { ERROR_CODES } from '../../src/history/error-codes.js';
 import { isExactNumber, sumExact } from '../../src/support/exact-numbers.js';
 import { firstAbove } from '../../src/support/numbers.js';
-import { isAlive } from '../analysis/incarnations.js';
-import { lastErrorsOf } from '../analysis/last-errors.js';
-import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../analysis/operations.js';
-import { step } from '../core/findings.js';
+import { step } from '../base/findings.js';
+import { lastErrorsOf } from '../evidence/calls/last-errors.js';
+import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../evidence/calls/operations.js';
+import { isAlive } from '../evidence/events/incarnations.js';
 import type { SnapshotContext } from './analysis.js';
 import { type ObservedSnapshot, type SnapshotAnalysis, snapshotNamedAt } from './analysis.js';
 

@@ -1,8 +1,8 @@
 import type { History } from '../../src/history/history.js';
-import { runMilestonesOf } from '../analysis/incarnations.js';
-import { hasOutlastedSettleLimit, warnStillActive } from '../analysis/member-order.js';
-import { nameCause, step } from '../core/findings.js';
-import { NOT_SETTLED } from '../core/preconditions.js';
+import { nameCause, step } from '../base/findings.js';
+import { runMilestonesOf } from '../evidence/events/incarnations.js';
+import { NOT_SETTLED } from '../evidence/faults/preconditions.js';
+import { hasOutlastedSettleLimit, warnStillActive } from '../evidence/members/member-order.js';
 import type { ObservedSnapshot, SnapshotAnalysis, SnapshotContext } from './analysis.js';
 
 const isFullyRecorded = ({ parts }: ObservedSnapshot) => parts.every(({ completedAt }) => completedAt >= 0);

@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import type { Header } from '../../src/history/header.js';
 import { type HandWrittenEvent, historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
 import { sum } from '../../src/support/numbers.js';
-import { runChecker } from '../core/run-checker.js';
+import { runChecker } from '../verdict/run-checker.js';
 import { snapshotConsistency } from './checker.js';
 
 const NODES = ['n1', 'n2', 'n3'];

@@ -21,15 +21,15 @@ import {
   sumExact,
 } from '../../src/support/exact-numbers.js';
 import { firstAbove } from '../../src/support/numbers.js';
-import { possibleConsumptionOf } from '../analysis/consumption.js';
-import { rowsOfKind } from '../analysis/event-index.js';
-import { nodeAt } from '../analysis/incarnations.js';
-import { isPrintedEvent, memberEvidenceOf } from '../analysis/member-order.js';
-import { hasOccurred } from '../analysis/observed-conditions.js';
-import { oncePerHistory } from '../analysis/once-per-history.js';
-import { clientOperationsOf } from '../analysis/operations.js';
-import { type FindingsBuilder, step } from '../core/findings.js';
-import { findUntoleratedFault } from '../core/preconditions.js';
+import { type FindingsBuilder, step } from '../base/findings.js';
+import { oncePerHistory } from '../base/once-per-history.js';
+import { clientOperationsOf } from '../evidence/calls/operations.js';
+import { possibleConsumptionOf } from '../evidence/events/consumption.js';
+import { rowsOfKind } from '../evidence/events/event-index.js';
+import { nodeAt } from '../evidence/events/incarnations.js';
+import { hasOccurred } from '../evidence/faults/observed-conditions.js';
+import { findUntoleratedFault } from '../evidence/faults/preconditions.js';
+import { isPrintedEvent, memberEvidenceOf } from '../evidence/members/member-order.js';
 import { formatSnapshot, type ShownPart, type ShownSnapshot } from './shown-snapshots.js';
 
 interface SentTransfer {

@@ -1,11 +1,11 @@
 import type { History } from '../../src/history/history.js';
 import { isExactNumber, sumExact } from '../../src/support/exact-numbers.js';
-import { rowsOfKind } from '../analysis/event-index.js';
-import { runMilestonesOf } from '../analysis/incarnations.js';
-import { isPrintedEvent, memberEvidenceOf, warnStillActive } from '../analysis/member-order.js';
-import { oncePerHistory } from '../analysis/once-per-history.js';
-import { clientOperationsOf, ENDED_FAIL } from '../analysis/operations.js';
-import type { Findings } from '../core/checker.js';
+import type { Findings } from '../base/checker.js';
+import { oncePerHistory } from '../base/once-per-history.js';
+import { clientOperationsOf, ENDED_FAIL } from '../evidence/calls/operations.js';
+import { rowsOfKind } from '../evidence/events/event-index.js';
+import { runMilestonesOf } from '../evidence/events/incarnations.js';
+import { isPrintedEvent, memberEvidenceOf, warnStillActive } from '../evidence/members/member-order.js';
 import type { SnapshotContext } from './analysis.js';
 import { isSnapshotRequest } from './names.js';
 import { readReportedSnapshots, readReturnedSnapshots } from './shown-snapshots.js';

@@ -1,10 +1,10 @@
 import type { History } from '../../src/history/history.js';
 import { ownNameAt } from '../../src/history/meaning.js';
 import { getOrCreate } from '../../src/support/collections.js';
-import { rowsOfKind } from '../analysis/event-index.js';
-import { nodeAt } from '../analysis/incarnations.js';
-import { oncePerHistory } from '../analysis/once-per-history.js';
-import { clientOperationsOf } from '../analysis/operations.js';
+import { oncePerHistory } from '../base/once-per-history.js';
+import { clientOperationsOf } from '../evidence/calls/operations.js';
+import { rowsOfKind } from '../evidence/events/event-index.js';
+import { nodeAt } from '../evidence/events/incarnations.js';
 
 /**
  * Finds the snapshot that each marker and recording of a user's system belongs to. The algorithm of Chandy and Lamport needs no

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { type HandWrittenEvent, historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
 import { sum } from '../../src/support/numbers.js';
-import { runChecker } from '../core/run-checker.js';
+import { runChecker } from '../verdict/run-checker.js';
 import { snapshotConsistency } from './checker.js';
 
 /** Runs the algorithm of Chandy and Lamport on random schedules, with nodes that report it in different ways. */

@@ -1,9 +1,9 @@
 import type { History } from '../../src/history/history.js';
-import { rowsOfKind } from '../analysis/event-index.js';
-import { nodeAt } from '../analysis/incarnations.js';
-import type { Findings } from '../core/checker.js';
-import { createFindings } from '../core/findings.js';
-import type { UnknownReason } from '../core/verdict.js';
+import type { Findings } from '../base/checker.js';
+import { createFindings } from '../base/findings.js';
+import type { UnknownReason } from '../base/verdict.js';
+import { rowsOfKind } from '../evidence/events/event-index.js';
+import { nodeAt } from '../evidence/events/incarnations.js';
 import { listMarkers, snapshotNamesOf } from './names.js';
 import { readReportedSnapshots, readReturnedSnapshots } from './shown-snapshots.js';
 import { checkShownTotals } from './shown-totals.js';

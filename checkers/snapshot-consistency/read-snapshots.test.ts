@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseHistory } from '../../src/history/io/read.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
-import { runChecker } from '../core/run-checker.js';
+import { runChecker } from '../verdict/run-checker.js';
 import { snapshotConsistency } from './checker.js';
 
 test('the loss of a message that is neither a marker nor a transfer does not excuse an incomplete snapshot', () => {

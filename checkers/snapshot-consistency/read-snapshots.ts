@@ -5,7 +5,7 @@ import type { History } from '../../src/history/history.js';
 import { parseIntegerAt, parseNumberAt } from '../../src/history/json/field-scanner.js';
 import type { SnapshotSpec } from '../../src/history/snapshot-spec.js';
 import { addExact, subtractExact } from '../../src/support/exact-numbers.js';
-import { consumptionOf } from '../analysis/consumption.js';
+import { consumptionOf } from '../evidence/events/consumption.js';
 import {
   type ChannelState,
   createSnapshotAnalysis,

@@ -2,12 +2,12 @@ import { parseValueAt } from '../../src/history/json/field-scanner.js';
 import { ownFieldAt } from '../../src/history/meaning.js';
 import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
 import { type ExactNumber, negateExact, subtractExact, sumExact } from '../../src/support/exact-numbers.js';
-import { runMilestonesOf } from '../analysis/incarnations.js';
-import { memberEvidenceOf } from '../analysis/member-order.js';
-import { reportedPostingsOf } from '../analysis/postings.js';
-import { formatTransfer } from '../analysis/transfer-requests.js';
-import { nameLikelyCause, step } from '../core/findings.js';
-import type { ViolationStep } from '../core/verdict.js';
+import { nameLikelyCause, step } from '../base/findings.js';
+import type { ViolationStep } from '../base/verdict.js';
+import { reportedPostingsOf } from '../evidence/bank/postings.js';
+import { formatTransfer } from '../evidence/bank/transfer-requests.js';
+import { runMilestonesOf } from '../evidence/events/incarnations.js';
+import { memberEvidenceOf } from '../evidence/members/member-order.js';
 import type { ChannelState, SnapshotAnalysis, SnapshotContext, SnapshotNode, SnapshotPart } from './analysis.js';
 import { formatChannelTransfer, mayNotHaveJoined, transfersCrossingCut } from './analysis.js';
 

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { historyFromEvents } from '../../src/history/io/hand-written.js';
-import { createFindings } from '../core/findings.js';
+import { createFindings } from '../base/findings.js';
 import { checkSnapshotScript } from './script.js';
 
 const NODES = ['n1', 'n2', 'n3'];

@@ -1,8 +1,8 @@
 import type { History } from '../../src/history/history.js';
 import type { SnapshotSpec } from '../../src/history/snapshot-spec.js';
-import { clientOperationsOf } from '../analysis/operations.js';
-import { safetyRules } from '../core/checker.js';
-import { type AnnotatedSummary, type FindingsBuilder, nameCause, nameLikelyCause, step } from '../core/findings.js';
+import { safetyRules } from '../base/checker.js';
+import { type AnnotatedSummary, type FindingsBuilder, nameCause, nameLikelyCause, step } from '../base/findings.js';
+import { clientOperationsOf } from '../evidence/calls/operations.js';
 import {
   addScriptNode,
   beginScriptSnapshot,

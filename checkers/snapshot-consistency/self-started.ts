@@ -1,7 +1,7 @@
 import type { History } from '../../src/history/history.js';
-import { rowsOfKind } from '../analysis/event-index.js';
-import { MEMBER_SILENCE, memberEvidenceOf } from '../analysis/member-order.js';
-import { oncePerHistory } from '../analysis/once-per-history.js';
+import { oncePerHistory } from '../base/once-per-history.js';
+import { rowsOfKind } from '../evidence/events/event-index.js';
+import { MEMBER_SILENCE, memberEvidenceOf } from '../evidence/members/member-order.js';
 
 /** In ns. A node may need this long to act on a message. */
 const HANDLING_TIME = 1e9;

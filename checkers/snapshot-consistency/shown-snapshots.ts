@@ -3,11 +3,11 @@ import { createMemberNamer } from '../../src/history/member-messages.js';
 import { getOrCreate, groupByKey } from '../../src/support/collections.js';
 import { type ExactNumber, isExactNumber, sumExact, toExactNumber } from '../../src/support/exact-numbers.js';
 import { firstAbove } from '../../src/support/numbers.js';
-import { rowsOfKind } from '../analysis/event-index.js';
-import { nodeAt } from '../analysis/incarnations.js';
-import type { MemberEvent } from '../analysis/member-events.js';
-import { memberEvidenceOf } from '../analysis/member-order.js';
-import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
+import { clientOperationsOf, ENDED_OK } from '../evidence/calls/operations.js';
+import { rowsOfKind } from '../evidence/events/event-index.js';
+import { nodeAt } from '../evidence/events/incarnations.js';
+import type { MemberEvent } from '../evidence/members/member-events.js';
+import { memberEvidenceOf } from '../evidence/members/member-order.js';
 import { isSnapshotRequest } from './names.js';
 
 /**

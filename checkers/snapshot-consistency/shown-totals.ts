@@ -10,15 +10,15 @@ import {
   subtractExact,
   sumExact,
 } from '../../src/support/exact-numbers.js';
-import { truncateText } from '../../src/support/format-text.js';
 import { sum } from '../../src/support/numbers.js';
-import { runMilestonesOf } from '../analysis/incarnations.js';
-import { warnStillActive } from '../analysis/member-order.js';
-import { clientOperationsOf } from '../analysis/operations.js';
-import type { Findings } from '../core/checker.js';
-import { createFindings, type FindingsBuilder, step } from '../core/findings.js';
-import { findNearMiss } from '../core/member-output.js';
-import { findUntoleratedFault, NOT_SETTLED } from '../core/preconditions.js';
+import { truncateText } from '../../src/support/text/format-text.js';
+import type { Findings } from '../base/checker.js';
+import { createFindings, type FindingsBuilder, step } from '../base/findings.js';
+import { clientOperationsOf } from '../evidence/calls/operations.js';
+import { runMilestonesOf } from '../evidence/events/incarnations.js';
+import { findUntoleratedFault, NOT_SETTLED } from '../evidence/faults/preconditions.js';
+import { warnStillActive } from '../evidence/members/member-order.js';
+import { findNearMiss } from '../evidence/members/member-output.js';
 import { describeOverdueSnapshot } from './completion.js';
 import { checkShownCut } from './cut.js';
 import { isSnapshotRequest } from './names.js';

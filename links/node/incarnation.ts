@@ -8,7 +8,7 @@ import type {
 } from '../../src/features/simulators/lockstep/hosted/link-api.js';
 import type { BrokerFacts } from '../../src/features/simulators/simulated-broker.js';
 import type { Envelope } from '../../src/hosts/node-api/envelope.js';
-import { formatCallSite } from '../../src/support/call-site.js';
+import { formatCallSite } from '../../src/support/user-code/call-site.js';
 import { answerQuery, stopIfAsked } from './queries.js';
 import { realm } from './real.js';
 

@@ -5,7 +5,7 @@ import { Socket } from 'node:net';
 import { constants } from 'node:os';
 import { Writable } from 'node:stream';
 import { inspect, parseEnv } from 'node:util';
-import { summarizeException } from '../../src/support/call-site.js';
+import { summarizeException } from '../../src/support/user-code/call-site.js';
 import {
   endIncarnation,
   incarnation,

@@ -1,12 +1,12 @@
-import type { Checker } from '../../checkers/core/checker.js';
-import { adaptCustomChecker, type CustomChecker } from '../../checkers/core/custom-checker.js';
-import { hasHeld } from '../../checkers/core/exercise/hazards.js';
-import { isBlocking } from '../../checkers/core/obligations/obligation.js';
-import { looksLikeRules } from '../../checkers/core/rules/parse-rules.js';
-import type { AnyRules } from '../../checkers/core/rules/types.js';
-import type { Verdict } from '../../checkers/core/verdict.js';
+import type { Checker } from '../../checkers/base/checker.js';
+import { hasHeld } from '../../checkers/base/hazards.js';
+import { isBlocking } from '../../checkers/base/obligation.js';
+import type { Verdict } from '../../checkers/base/verdict.js';
+import { LEVEL_ALIASES, type SelectableLevel } from '../../checkers/engines/transactions/levels.js';
 import { CHECKERS } from '../../checkers/registry.js';
-import { LEVEL_ALIASES, type SelectableLevel } from '../../checkers/serializability/levels.js';
+import { adaptCustomChecker, type CustomChecker } from '../../checkers/verdict/custom-checker.js';
+import { looksLikeRules } from '../../checkers/verdict/rules/parse-rules.js';
+import type { AnyRules } from '../../checkers/verdict/rules/types.js';
 import { type CheckSelection, validateCheckerNames, validateCheckSelection } from '../app/check-selection.js';
 import { buildHistoryReport, runSelectedChecks, selectsChecks } from '../app/history-report.js';
 import { formatStartFlags } from '../app/import-options.js';
@@ -15,8 +15,8 @@ import type { Requirements } from '../app/options/run-request.js';
 import { parseOptions } from '../app/options/run-request.js';
 import { UsageError, unknownValueError } from '../app/usage-error.js';
 import { type CustomModel, checkerOfModel } from '../app/user-model.js';
-import type { System } from '../banks/system/system.js';
 import type { History } from '../history/history.js';
+import type { System } from '../system/system.js';
 import { describeArgument, optionTypesOf, toOptionFlags, validateOptions } from './arguments.js';
 import {
   importFile,

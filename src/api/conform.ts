@@ -1,9 +1,9 @@
-import { rulesInReportOrder } from '../../checkers/core/violation-order.js';
+import { rulesInReportOrder } from '../../checkers/base/violation-order.js';
 import { listOptionsAddedTo, type OptionName } from '../app/options/option-table.js';
+import type { ConformanceRun } from '../app/run/conformance-run.js';
 import { formatConformanceResults } from '../conform/conclusion.js';
 import { formatBriefConclusion } from '../conform/report/brief-failure.js';
 import { formatBriefVerdict } from '../conform/report/brief-verdict.js';
-import type { ConformanceRun } from '../conform/report/conformance-run.js';
 import type { ConformanceSummary } from '../conform/report/summary.js';
 import { testConformance } from '../conform/test-conformance.js';
 import { deriveReportOutcome } from '../report/outcome.js';

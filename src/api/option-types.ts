@@ -1,5 +1,5 @@
-import type { CustomChecker } from '../../checkers/core/custom-checker.js';
-import type { AnyRules } from '../../checkers/core/rules/types.js';
+import type { CustomChecker } from '../../checkers/verdict/custom-checker.js';
+import type { AnyRules } from '../../checkers/verdict/rules/types.js';
 import type { OptionsAffecting } from '../app/options/option-table.js';
 import type { SystemOption } from './system-option.js';
 

@@ -1,10 +1,10 @@
-import type { Verdict } from '../../checkers/core/verdict.js';
-import type { System } from '../banks/system/system.js';
+import type { Verdict } from '../../checkers/base/verdict.js';
 import type { History } from '../history/history.js';
 import { escapeTerminal } from '../report/escape.js';
 import { caveatsOf, type Report } from '../report/report.js';
 import { formatExplanation } from '../report/terminal/explanation.js';
 import { PLAIN_LAYOUT } from '../report/terminal/layout.js';
+import type { System } from '../system/system.js';
 
 /** The result of `check` or `run`. */
 export interface Result {

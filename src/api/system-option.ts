@@ -1,12 +1,12 @@
 import { resolveSystemArgument } from '../app/system-argument.js';
 import { UsageError } from '../app/usage-error.js';
-import type { SystemDefinition } from '../banks/system/define-system.js';
-import type { System } from '../banks/system/system.js';
 import { isBuiltInSystem, ownCheckersOf } from '../run/open-system.js';
 import { adoptFullSystem } from '../scenario/system-file/full-system.js';
 import { formatFieldPath, type SystemFileSource } from '../scenario/system-file/source.js';
 import { withSuggestion } from '../scenario/validate/field-error.js';
 import { createSchemaValidator } from '../scenario/validate/validator.js';
+import type { SystemDefinition } from '../system/define-system.js';
+import type { System } from '../system/system.js';
 
 /** A system as the library accepts it: a built-in name, the path of a system file, or an object. */
 // biome-ignore lint/suspicious/noExplicitAny: the configuration type differs per system.

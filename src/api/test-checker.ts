@@ -1,10 +1,10 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Checker, CheckerError } from '../../checkers/core/checker.js';
-import { adaptCustomChecker, type CustomChecker } from '../../checkers/core/custom-checker.js';
-import type { AnyRules } from '../../checkers/core/rules/types.js';
-import { runChecker } from '../../checkers/core/run-checker.js';
-import { UNKNOWN_REASONS, type Verdict } from '../../checkers/core/verdict.js';
+import { type Checker, CheckerError } from '../../checkers/base/checker.js';
+import { UNKNOWN_REASONS, type Verdict } from '../../checkers/base/verdict.js';
+import { adaptCustomChecker, type CustomChecker } from '../../checkers/verdict/custom-checker.js';
+import type { AnyRules } from '../../checkers/verdict/rules/types.js';
+import { runChecker } from '../../checkers/verdict/run-checker.js';
 import { UsageError } from '../app/usage-error.js';
 import type { History } from '../history/history.js';
 import { historyFromEvents } from '../history/io/hand-written.js';

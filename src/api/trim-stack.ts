@@ -1,7 +1,7 @@
 import { flagOfOption, listOptionNames } from '../app/options/option-table.js';
 import { userErrorMessage } from '../app/user-errors.js';
 import { maskReportText } from '../history/output-masking.js';
-import { addCallerSecrets } from '../support/redact.js';
+import { addCallerSecrets } from '../support/secrets/redact.js';
 
 type ApiFunction = (...given: never[]) => unknown;
 

@@ -1,13 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Checker } from '../../checkers/core/checker.js';
-import { type CheckerRequest, createCheckerRequest, withInvariantsCheck } from '../../checkers/core/run-checkers.js';
+import type { Checker } from '../../checkers/base/checker.js';
+import { LEVEL_ALIASES, SELECTABLE_LEVELS, UNSUPPORTED_LEVELS } from '../../checkers/engines/transactions/levels.js';
 import { invariants } from '../../checkers/more/invariants/checker.js';
 import { CHECKER_ALIASES, CHECKERS, isBuiltInChecker } from '../../checkers/registry.js';
-import { LEVEL_ALIASES, SELECTABLE_LEVELS, UNSUPPORTED_LEVELS } from '../../checkers/serializability/levels.js';
-import type { System } from '../banks/system/system.js';
+import { type CheckerRequest, createCheckerRequest, withInvariantsCheck } from '../../checkers/verdict/run-checkers.js';
 import type { CheckRequest } from '../history/header.js';
 import type { History } from '../history/history.js';
 import { recordedCheckersOf } from '../run/recorded-system.js';
+import type { System } from '../system/system.js';
 import { findNamedModel, MODEL_NAMES, type NamedModel, UNSUPPORTED_MODELS } from './model-names.js';
 import { ensureSystemOfHistory } from './system-argument.js';
 import { UsageError, unknownValueError } from './usage-error.js';

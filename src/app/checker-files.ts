@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { Checker } from '../../checkers/core/checker.js';
-import { adaptCustomChecker } from '../../checkers/core/custom-checker.js';
+import type { Checker } from '../../checkers/base/checker.js';
 import { CHECKERS } from '../../checkers/registry.js';
-import type { System } from '../banks/system/system.js';
+import { adaptCustomChecker } from '../../checkers/verdict/custom-checker.js';
 import { importModuleFile } from '../support/typescript/user-modules.js';
+import type { System } from '../system/system.js';
 import { validateCheckerNames } from './check-selection.js';
 import { UsageError, unknownValueError } from './usage-error.js';
 

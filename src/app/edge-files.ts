@@ -2,11 +2,11 @@
 
 import { join } from 'node:path';
 import { SYSTEMS } from '../banks/registry.js';
-import type { System } from '../banks/system/system.js';
 import { systemReference } from '../run/open-system.js';
 import type { EdgeOptions } from '../scenario/edges/basis.js';
 import { deriveEdgeScenarios, isEdgeName } from '../scenario/edges/derive-edges.js';
 import { formatScenarioYaml } from '../scenario/yaml/writer.js';
+import type { System } from '../system/system.js';
 import { parseSettings } from './options/deployment-settings.js';
 import type { RunRequest } from './options/run-request.js';
 import { ensureOutputFile } from './reports/output-kinds.js';

@@ -3,12 +3,12 @@ import { globSync } from 'tinyglobby';
 import { expectCheckAgrees } from '../../test/support/run/check-agreement.js';
 import { correctNodeOf } from '../../test/support/saboteurs/correct-nodes.js';
 import { SYSTEMS } from '../banks/registry.js';
-import type { System } from '../banks/system/system.js';
 import { countPlannedOperations } from '../run/drivers/scenario-driver.js';
 import { createRunHeader } from '../run/header.js';
 import { openScenario, SCENARIO_CONTEXT } from '../run/open-scenario.js';
 import { checkInSimulation, runInSimulation } from '../run/simulate-in-memory.js';
 import { parseScenario } from '../scenario/parse.js';
+import type { System } from '../system/system.js';
 import { buildHistoryReport, runSelectedChecks } from './history-report.js';
 import { recoverScenario } from './recorded-scenario.js';
 

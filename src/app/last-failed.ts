@@ -5,8 +5,8 @@
 
 import { readFileSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { replaceFile } from '../support/replace-file.js';
-import { findCacheRoot, ignoreErrors, locateCacheFolder, pruneCache } from '../support/user-cache.js';
+import { replaceFile } from '../support/files/replace-file.js';
+import { findCacheRoot, ignoreErrors, locateCacheFolder, pruneCache } from '../support/files/user-cache.js';
 
 export interface LastFailure {
   /** The path or the name of a scenario. */

@@ -1,9 +1,9 @@
-import type { System } from '../banks/system/system.js';
 import type { History } from '../history/history.js';
 import { parseRecordedScenario } from '../run/open-scenario.js';
 import { standInSystemOf } from '../run/recorded-system.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { ScenarioError } from '../scenario/scenario-error.js';
+import type { System } from '../system/system.js';
 
 /** Returns the scenario in a history's header, if it has one. Returns a `warning` instead if it cannot be parsed. */
 export function recoverScenario(

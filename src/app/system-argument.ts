@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { SYSTEMS } from '../banks/registry.js';
-import type { System } from '../banks/system/system.js';
 import type { History } from '../history/history.js';
 import { findSystem } from '../run/open-system.js';
 import { isSystemPath } from '../scenario/system-file/load.js';
+import type { System } from '../system/system.js';
 import { UsageError, unknownValueError } from './usage-error.js';
 
 /** Returns the system file that an argument names. A folder, such as a package, stands for its system.yaml. */

@@ -1,4 +1,4 @@
-import { didYouMean } from '../support/did-you-mean.js';
+import { didYouMean } from '../support/text/did-you-mean.js';
 import { UserError } from '../support/user-error.js';
 
 /** Returns what the caller knows a flag as: the flag itself on the command line, and its option in the library. */

@@ -1,5 +1,5 @@
 import { escapeTerminal } from '../report/escape.js';
-import { redactUrls } from '../support/redact.js';
+import { redactUrls } from '../support/secrets/redact.js';
 import { UserError } from '../support/user-error.js';
 import type { AppContext } from './context.js';
 import { EXIT } from './exit-code.js';

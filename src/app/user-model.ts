@@ -1,4 +1,4 @@
-import type { Checker } from '../../checkers/core/checker.js';
+import type { Checker } from '../../checkers/base/checker.js';
 import { UsageError } from './usage-error.js';
 
 /** What a client requested. EDN keywords become strings, and nil becomes null. */

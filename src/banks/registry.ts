@@ -1,11 +1,11 @@
+import type { Bank } from '../system/bank.js';
+import type { System } from '../system/system.js';
 import { bank } from './bank/system.js';
 import { branchBank } from './branch-bank/system.js';
 import { mutexLedger } from './mutex-ledger/system.js';
 import { paxosBank } from './paxos-bank/system.js';
 import { shardBank } from './shard-bank/system.js';
 import { snapshotBank } from './snapshot-bank/system.js';
-import type { Bank } from './system/bank.js';
-import type { System } from './system/system.js';
 
 // biome-ignore lint/suspicious/noExplicitAny: each system has its own configuration type, which only that system reads.
 type AnyConfig = any;

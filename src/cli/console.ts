@@ -4,7 +4,7 @@ import { escapeTerminal } from '../report/escape.js';
 import { PLAIN_LAYOUT, type TextLayout } from '../report/terminal/layout.js';
 import { ANSI_COLORS, NO_COLORS } from '../report/terminal/palette.js';
 import type { Activity } from '../support/activity.js';
-import { truncateToWidth } from '../support/display-width.js';
+import { truncateToWidth } from '../support/text/display-width.js';
 import { formatJoinEvent } from './output/join-events.js';
 import { ERASE_LINE } from './progress/board.js';
 import { ELAPSED_COLUMNS } from './progress/schedule.js';

@@ -2,10 +2,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CommanderError } from 'commander';
 import { UsageError, unknownValueError } from '../app/usage-error.js';
-import { ConfigError } from '../banks/system/system.js';
 import { AssignmentInputError } from '../features/courses/course/assignment.js';
 import { HistoryError } from '../history/io/errors.js';
 import { ScenarioError } from '../scenario/scenario-error.js';
+import { ConfigError } from '../system/system.js';
 import type { CliConsole } from './console.js';
 import { handleCliError } from './error-handler.js';
 

@@ -1,9 +1,9 @@
 import { Command } from 'commander';
 import { EXIT } from '../app/exit-code.js';
 import { describeInstalledExamples } from '../app/installed-examples.js';
-import { withCommandCache } from '../support/command-cache.js';
+import { withCommandCache } from '../support/files/command-cache.js';
 import { VERSION } from '../support/package-root.js';
-import { maskSecrets, redactUrls } from '../support/redact.js';
+import { maskSecrets, redactUrls } from '../support/secrets/redact.js';
 import { COMMANDS, type CommandRow, translateExitCode } from './command-table.js';
 import { type CliConsole, showActivity } from './console.js';
 import { handleCliError } from './error-handler.js';

@@ -7,11 +7,12 @@
  * A baseline is a file of known failures. What it lists is left out of that code, and everything else counts as it does without one.
  */
 
-import { listOpenInSuite } from '../../checkers/core/obligations/many-runs.js';
-import type { Obligation } from '../../checkers/core/obligations/obligation.js';
+import type { Obligation } from '../../checkers/base/obligation.js';
+import { listOpenInSuite } from '../../checkers/verdict/obligations/many-runs.js';
 import { EXIT, exitCodeOf, worstExitCode } from '../app/exit-code.js';
 import { asPathArgument } from '../app/options/command-line.js';
 import { formatOptions, type RunRequest } from '../app/options/run-request.js';
+import { isInconclusive } from '../app/run/conformance-run.js';
 import { escapeTerminal } from '../report/escape.js';
 import type { Report } from '../report/report.js';
 import {
@@ -24,7 +25,6 @@ import {
 import { chooseRunToFix } from './conclusion.js';
 import type { SuiteVerdict } from './conform-hooks.js';
 import type { PlannedSuite } from './plan-suite.js';
-import { isInconclusive } from './report/conformance-run.js';
 import type { FinishedSuite } from './run-suite.js';
 import { reportOnStop, reportOnSuite } from './suite-report.js';
 

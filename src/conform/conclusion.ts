@@ -1,7 +1,8 @@
 /** Chooses the one thing to fix next, and formats the verbose report of `conform`. report/brief-verdict.ts begins the short one. */
 
-import { findingIdOf } from '../../checkers/core/finding-id.js';
-import { isLikelyRootCause, violationsInReportOrder } from '../../checkers/core/violation-order.js';
+import { findingIdOf } from '../../checkers/base/finding-id.js';
+import { isLikelyRootCause, violationsInReportOrder } from '../../checkers/base/violation-order.js';
+import { type ConformanceRun, isInconclusive } from '../app/run/conformance-run.js';
 import type { ExcuseTest } from '../report/ci/junit.js';
 import { escapeTerminal, quoteShellWord } from '../report/escape.js';
 import { formatDetailLines } from '../report/explainer.js';
@@ -14,11 +15,10 @@ import { formatFailureScreen } from '../report/terminal/failure-screen.js';
 import type { TextLayout } from '../report/terminal/layout.js';
 import { PLAIN_LAYOUT } from '../report/terminal/layout.js';
 import { firstViolationPerRule } from '../report/violations.js';
-import { splitMessageLines } from '../support/plain-text.js';
-import { pluralize } from '../support/pluralize.js';
+import { splitMessageLines } from '../support/text/plain-text.js';
+import { pluralize } from '../support/text/pluralize.js';
 import { GENERATED_SEARCH } from './baseline/gaps.js';
 import type { ConformanceResults } from './conform-hooks.js';
-import { type ConformanceRun, isInconclusive } from './report/conformance-run.js';
 import { hasFailed, quoteRequirement } from './report/render-requirements.js';
 import { formatSummaryText } from './report/render-summary.js';
 import type { ConformanceSummary } from './report/summary.js';

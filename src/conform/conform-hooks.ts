@@ -1,10 +1,10 @@
+import type { ConformanceRun } from '../app/run/conformance-run.js';
 import type { RunExecutor } from '../app/run/execute-runs.js';
 import type { PlannedRun } from '../app/run/plan-runs.js';
 import type { History } from '../history/history.js';
 import type { ExcuseTest, SkippedSuite } from '../report/ci/junit.js';
 import type { Report } from '../report/report.js';
 import type { TextLayout } from '../report/terminal/layout.js';
-import type { ConformanceRun } from './report/conformance-run.js';
 import type { ConformanceSummary, SummaryAdditions } from './report/summary.js';
 import type { MachineCheck } from './simulation-guard.js';
 import type { SuiteSearch } from './suite-search.js';

@@ -1,5 +1,5 @@
-import type { Obligation } from '../../checkers/core/obligations/obligation.js';
-import { obligate } from '../../checkers/core/obligations/obligation.js';
+import type { Obligation } from '../../checkers/base/obligation.js';
+import { obligate } from '../../checkers/base/obligation.js';
 import { EXIT } from '../app/exit-code.js';
 import type { Report } from '../report/report.js';
 import { createEdgeFilter } from './edge-filter.js';

@@ -6,7 +6,7 @@
  * errors never passes. A run that lacks a recovery or its final state is never dropped, because that may hide harm.
  */
 
-import { isBlocking, type Obligation, type ObligationKind } from '../../checkers/core/obligations/obligation.js';
+import { isBlocking, type Obligation, type ObligationKind } from '../../checkers/base/obligation.js';
 import { EXIT } from '../app/exit-code.js';
 import type { FinishedRun } from '../app/run/execute-runs.js';
 import { traitsOf } from '../history/traits.js';

@@ -2,9 +2,9 @@ import { formatScenarioFor } from '../app/scenario-files.js';
 import { withSeed } from '../scenario/overrides.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { isDrivenBySection } from '../scenario/section.js';
-import { maskSecrets } from '../support/redact.js';
-import { slugify } from '../support/slug.js';
-import { writeNewFile } from '../support/write-new-file.js';
+import { writeNewFile } from '../support/files/write-new-file.js';
+import { maskSecrets } from '../support/secrets/redact.js';
+import { slugify } from '../support/text/slug.js';
 import type { TestedSuite } from './conclude-suite.js';
 import { failsConformance } from './conclusion.js';
 

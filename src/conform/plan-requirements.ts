@@ -1,10 +1,10 @@
 import { relative, resolve } from 'node:path';
-import { isOwnRequirement, requirementsOf } from '../banks/system/requirements.js';
-import type { System } from '../banks/system/system.js';
 import { scenarioNameOf } from '../report/report.js';
 import type { PlannedRequirement } from '../report/requirements.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
+import { isOwnRequirement, requirementsOf } from '../system/requirements.js';
+import type { System } from '../system/system.js';
 
 /** Returns a system's requirements with the scenarios that name each. Their links are relative to the current directory. */
 export function planRequirements(system: System, scenarios: readonly Scenario[]): PlannedRequirement[] {

@@ -9,12 +9,12 @@ import { MAX_PLANNED_RUNS, type PlannedRun, planRuns } from '../app/run/plan-run
 import { hasDerivedSuite } from '../app/scenario-files.js';
 import { UsageError } from '../app/usage-error.js';
 import { SYSTEMS } from '../banks/registry.js';
-import type { System } from '../banks/system/system.js';
 import { usesStdio } from '../hosts/node-api/transport.js';
 import { scenarioNameOf } from '../report/report.js';
 import { listEdgeOmissions } from '../scenario/edges/derive-edges.js';
 import type { Scenario } from '../scenario/scenario.js';
-import { withAllCores } from '../support/shared-core.js';
+import { withAllCores } from '../support/processes/shared-core.js';
+import type { System } from '../system/system.js';
 import { type Baseline, readBaseline } from './baseline/baseline-file.js';
 import { planRequirements } from './plan-requirements.js';
 import type { ConformancePlan, SkipReason } from './report/summary.js';

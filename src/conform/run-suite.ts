@@ -9,11 +9,12 @@
 
 import { rmSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { findExpiredLimit, findFlood } from '../../checkers/analysis/operations.js';
-import type { Obligation } from '../../checkers/core/obligations/obligation.js';
+import type { Obligation } from '../../checkers/base/obligation.js';
+import { findExpiredLimit, findFlood } from '../../checkers/evidence/calls/operations.js';
 import type { AppContext } from '../app/context.js';
 import { EXIT } from '../app/exit-code.js';
 import type { RunRequest } from '../app/options/run-request.js';
+import { type ConformanceRun, hasOnlyWarning, measureCoverage } from '../app/run/conformance-run.js';
 import type { FinishedRun, RunExecutor, RunObserver } from '../app/run/execute-runs.js';
 import { describeInterruptedRun } from '../app/run/interrupted-run.js';
 import { type PlannedRun, planSeeds } from '../app/run/plan-runs.js';
@@ -28,7 +29,6 @@ import { failsConformance } from './conclusion.js';
 import type { ConformanceResults, ConformHooks } from './conform-hooks.js';
 import { createEdgeFilter, isEdgeOfUnknownDesign } from './edge-filter.js';
 import type { PlannedSuite } from './plan-suite.js';
-import { type ConformanceRun, hasOnlyWarning, measureCoverage } from './report/conformance-run.js';
 import { describeUnsupportedFeature, SKIP_REASONS } from './report/render-summary.js';
 import { type SkipReason, summarizeConformance } from './report/summary.js';
 import { createSeedMerger, type RunGroup } from './seed-merger.js';

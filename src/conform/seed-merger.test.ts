@@ -1,5 +1,5 @@
-import { RUN_COMPLETES } from '../../checkers/core/obligations/conclude.js';
-import { decide, type Obligation, obligate } from '../../checkers/core/obligations/obligation.js';
+import { decide, type Obligation, obligate } from '../../checkers/base/obligation.js';
+import { RUN_COMPLETES } from '../../checkers/verdict/obligations/conclude.js';
 import { exitCodeOf } from '../app/exit-code.js';
 import type { FinishedRun } from '../app/run/execute-runs.js';
 import { createSeedMerger } from './seed-merger.js';

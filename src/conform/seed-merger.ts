@@ -4,6 +4,7 @@
  * make up for it. So its verdict is held back until they have done so, or the group is complete.
  */
 
+import { isBlocking } from '../../checkers/base/obligation.js';
 import {
   decideRuns,
   excuseByOtherRuns,
@@ -11,8 +12,7 @@ import {
   type RunOrigin,
   type WeighedRun,
   weighRun,
-} from '../../checkers/core/obligations/many-runs.js';
-import { isBlocking } from '../../checkers/core/obligations/obligation.js';
+} from '../../checkers/verdict/obligations/many-runs.js';
 import { EXIT, exitCodeOf } from '../app/exit-code.js';
 import { withObligations } from '../app/reports/decide-again.js';
 import type { FinishedRun } from '../app/run/execute-runs.js';

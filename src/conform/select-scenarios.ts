@@ -1,4 +1,4 @@
-import { listUntolerated } from '../../checkers/core/preconditions.js';
+import { listUntolerated } from '../../checkers/evidence/faults/preconditions.js';
 import { BASIC_CHECKS } from '../../checkers/registry.js';
 import type { AppContext } from '../app/context.js';
 import { type EdgeRequest, listEdgeFiles } from '../app/edge-files.js';
@@ -13,8 +13,6 @@ import {
 } from '../app/scenario-files.js';
 import { UsageError } from '../app/usage-error.js';
 import { SYSTEMS } from '../banks/registry.js';
-import { requirementsOf } from '../banks/system/requirements.js';
-import type { System } from '../banks/system/system.js';
 import { scenarioNameOf } from '../report/report.js';
 import { openCombinations, SCENARIO_CONTEXT } from '../run/open-scenario.js';
 import { findUnsupportedFault } from '../run/unsupported-faults.js';
@@ -22,9 +20,11 @@ import { conditionsOf } from '../scenario/conditions.js';
 import { isEdgeName } from '../scenario/edges/derive-edges.js';
 import { parseScenario } from '../scenario/parse.js';
 import type { Scenario } from '../scenario/scenario.js';
-import { didYouMean, editDistance } from '../support/did-you-mean.js';
 import { sum } from '../support/numbers.js';
 import { fileOfScenarioPath } from '../support/scenario-path.js';
+import { didYouMean, editDistance } from '../support/text/did-you-mean.js';
+import { requirementsOf } from '../system/requirements.js';
+import type { System } from '../system/system.js';
 import { SKIP_REASONS } from './report/render-summary.js';
 import type { ConformanceScenario, SkipReason } from './report/summary.js';
 

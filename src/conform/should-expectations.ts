@@ -1,11 +1,11 @@
-import { findUnexplainedRequest } from '../../checkers/analysis/raw-requests.js';
-import { isBlocking, type Obligation } from '../../checkers/core/obligations/obligation.js';
+import { isBlocking, type Obligation } from '../../checkers/base/obligation.js';
+import { findUnexplainedRequest } from '../../checkers/evidence/calls/raw-requests.js';
 import { EXIT, exitCodeOf } from '../app/exit-code.js';
 import { withObligations } from '../app/reports/decide-again.js';
+import type { ConformanceRun } from '../app/run/conformance-run.js';
 import type { FinishedRun } from '../app/run/execute-runs.js';
 import { expectsShould, type PlannedRequirement } from '../report/requirements.js';
 import { violateExpectation } from '../run/scenario-obligations.js';
-import type { ConformanceRun } from './report/conformance-run.js';
 
 export type CountedRun = FinishedRun & Pick<ConformanceRun, 'warning'>;
 

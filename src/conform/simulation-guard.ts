@@ -5,9 +5,9 @@
  */
 
 import { readFileSync } from 'node:fs';
-import { listFindingIds } from '../../checkers/core/finding-id.js';
-import { weighRun } from '../../checkers/core/obligations/many-runs.js';
-import { isBlocking, sortObligations } from '../../checkers/core/obligations/obligation.js';
+import { listFindingIds } from '../../checkers/base/finding-id.js';
+import { isBlocking, sortObligations } from '../../checkers/base/obligation.js';
+import { weighRun } from '../../checkers/verdict/obligations/many-runs.js';
 import { EXIT, exitCodeOf } from '../app/exit-code.js';
 import { buildUnreadableReport } from '../app/reports/unreadable-report.js';
 import { describeEarlyStop, formatDivergence } from '../app/run/early-stop-text.js';
@@ -24,7 +24,7 @@ import { traceDivergence } from '../run/launcher.js';
 import { EXPECTED_VERDICT } from '../run/scenario-obligations.js';
 import { hasUserPrograms } from '../run/user-programs.js';
 import type { Scenario } from '../scenario/scenario.js';
-import { splitMessageLines } from '../support/plain-text.js';
+import { splitMessageLines } from '../support/text/plain-text.js';
 
 export interface SimulationGuard {
   /** Repeats the run if that is due. A run that its seed does not reproduce is returned as broken, with a `stop`. */

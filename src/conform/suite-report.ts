@@ -3,7 +3,7 @@
  * a Report of its own, so that every output format lists it like a run. An obligation is a requirement that is met, violated or open.
  */
 
-import { decide, type Obligation, obligate } from '../../checkers/core/obligations/obligation.js';
+import { decide, type Obligation, obligate } from '../../checkers/base/obligation.js';
 import type { Report } from '../report/report.js';
 
 const SUITE_ENDS = obligate('completion', 'the suite runs to its end', 'conform');

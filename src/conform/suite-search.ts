@@ -1,4 +1,4 @@
-import type { Obligation } from '../../checkers/core/obligations/obligation.js';
+import type { Obligation } from '../../checkers/base/obligation.js';
 import type { Report } from '../report/report.js';
 
 export const MAX_CONFORMANCE_SEARCH_SEEDS = 100;

@@ -1,9 +1,9 @@
 import type { AppContext } from '../app/context.js';
 import type { RunRequest } from '../app/options/run-request.js';
-import type { System } from '../banks/system/system.js';
 import type { ExplanationStep } from '../report/explanation/step.js';
 import type { Report } from '../report/report.js';
 import type { TextLayout } from '../report/terminal/layout.js';
+import type { System } from '../system/system.js';
 import type { TestedSuite } from './conclude-suite.js';
 import type { ConformHooks } from './conform-hooks.js';
 

@@ -2,7 +2,7 @@
 
 import type { AppContext } from '../app/context.js';
 import { sum } from '../support/numbers.js';
-import { pluralize } from '../support/pluralize.js';
+import { pluralize } from '../support/text/pluralize.js';
 
 /** The first runs include the start of the members, so an estimate needs this many finished runs. */
 const MIN_RUNS = 3;

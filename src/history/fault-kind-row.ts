@@ -2,7 +2,7 @@ import type { Conditions, FaultModel } from './header.js';
 
 /** The columns of the table in fault-kinds.ts. */
 
-/** The name of a fault in a scenario. Each needs a row in that table, and an entry in src/run/faults/registry.ts. */
+/** The name of a fault in a scenario. Each needs a row in that table, and an entry in src/system/faults/registry.ts. */
 export type FaultKind =
   | 'partition'
   | 'pause'

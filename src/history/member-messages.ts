@@ -1,5 +1,5 @@
 import { getOrCreate } from '../support/collections.js';
-import { didYouMean } from '../support/did-you-mean.js';
+import { didYouMean } from '../support/text/did-you-mean.js';
 import type { Header } from './header.js';
 
 /** The `send` and `recv` events in which members report their own messages. */

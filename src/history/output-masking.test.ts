@@ -1,6 +1,6 @@
 import { sampleHistory } from '../../test/support/report/sample-history.js';
-import { addSecrets, resetSecrets } from '../support/redact.js';
-import { addSeenSecret, forgetSeenSecrets, takeSeenSecrets } from '../support/seen-secrets.js';
+import { addSecrets, resetSecrets } from '../support/secrets/redact.js';
+import { addSeenSecret, forgetSeenSecrets, takeSeenSecrets } from '../support/secrets/seen-secrets.js';
 import {
   maskData,
   maskDataText,

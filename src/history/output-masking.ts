@@ -7,8 +7,8 @@
  */
 
 import { type ExactNumber, isExactNumber } from '../support/exact-numbers.js';
-import { currentMasker, maskSecrets } from '../support/redact.js';
-import { hasSeenSecrets, isSeenSecret, maskSeenSecrets, SECRET_MASK } from '../support/seen-secrets.js';
+import { currentMasker, maskSecrets } from '../support/secrets/redact.js';
+import { hasSeenSecrets, isSeenSecret, maskSeenSecrets, SECRET_MASK } from '../support/secrets/seen-secrets.js';
 import type { History } from './history.js';
 import { parseExactJson } from './json/exact-json.js';
 import { readReference } from './references.js';

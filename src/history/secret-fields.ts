@@ -1,6 +1,6 @@
-import { truncateText } from '../support/format-text.js';
-import { decodeIfEncoded, maskSecrets } from '../support/redact.js';
-import { addSeenSecret, MIN_DISTINCTIVE_LENGTH, SECRET_MASK } from '../support/seen-secrets.js';
+import { decodeIfEncoded, maskSecrets } from '../support/secrets/redact.js';
+import { addSeenSecret, MIN_DISTINCTIVE_LENGTH, SECRET_MASK } from '../support/secrets/seen-secrets.js';
+import { truncateText } from '../support/text/format-text.js';
 
 /** Unlike in the name of an environment variable, `key` alone mostly means the key of a record. */
 const SECRET_FIELD =

@@ -1,10 +1,10 @@
 import type { LazyJson } from '../history/json/lazy-json.js';
 import type { RecordedStall } from '../history/stall-events.js';
 import type { RouteTraffic } from '../history/traffic-events.js';
-import type { OrderClaims } from '../run/relay/publication.js';
 import type { Envelope } from './node-api/envelope.js';
 import type { ClockSkew, DiskCall, DiskFaults } from './node-api/machine-faults.js';
 import type { Timer } from './node-api/program.js';
+import type { OrderClaims } from './publication.js';
 
 /**
  * Runs node programs, either as OS processes or in the simulator. A host transports bytes, starts and stops

@@ -3,8 +3,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { watchChild } from '../support/child-processes.js';
-import { guardGroup, releaseGroup } from '../support/process-groups.js';
+import { watchChild } from '../support/processes/child-processes.js';
+import { guardGroup, releaseGroup } from '../support/processes/process-groups.js';
 
 /** A nats-server process, which cannot outlive this program. */
 export interface ServerProcess {

@@ -1,4 +1,4 @@
-import type { Verdict } from '../../checkers/core/verdict.js';
+import type { Verdict } from '../../checkers/base/verdict.js';
 import { withShortCertificate } from './certificate.js';
 
 const verdict = (transactions: number): Verdict => ({

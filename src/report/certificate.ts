@@ -1,4 +1,4 @@
-import type { Verdict, Violation } from '../../checkers/core/verdict.js';
+import type { Verdict, Violation } from '../../checkers/base/verdict.js';
 
 /** The longest certificate that `--json` includes in full. `check --certificate` writes longer ones. */
 const MAX_PRINTED_ENTRIES = 10_000;

@@ -1,6 +1,6 @@
 import { describeExitCause } from '../../checkers/more/protocol/exit-summary.js';
 import type { History } from '../history/history.js';
-import { truncateText } from '../support/format-text.js';
+import { truncateText } from '../support/text/format-text.js';
 import { escapeTerminal } from './escape.js';
 import { formatFields } from './format.js';
 import { shownBodyOf } from './shown-body.js';

@@ -1,5 +1,5 @@
 import { maskDocument, maskReportText } from '../history/output-masking.js';
-import { maskSecrets, WORD_OR_NUMBER } from '../support/redact.js';
+import { maskSecrets, WORD_OR_NUMBER } from '../support/secrets/redact.js';
 
 /**
  * One escape function per output format. Text from nodes, scenarios and files is untrusted: an account name could

@@ -1,4 +1,4 @@
-import type { Violation } from '../../checkers/core/verdict.js';
+import type { Violation } from '../../checkers/base/verdict.js';
 import type { CapturedTraffic, TrafficExchange } from '../history/exchange.js';
 import type { Header } from '../history/header.js';
 import type { History } from '../history/history.js';

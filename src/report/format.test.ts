@@ -1,5 +1,5 @@
 import { sampleHistory } from '../../test/support/report/sample-history.js';
-import { joinWithAnd, truncateText } from '../support/format-text.js';
+import { joinWithAnd, truncateText } from '../support/text/format-text.js';
 import { labelEvent } from './explanation/event-label.js';
 import { formatCounter, formatElapsed, formatFields, formatTimestamp, splitIdentifier } from './format.js';
 

@@ -1,6 +1,6 @@
 import { maskData } from '../history/output-masking.js';
-import { truncateText } from '../support/format-text.js';
-import { pluralize } from '../support/pluralize.js';
+import { truncateText } from '../support/text/format-text.js';
+import { pluralize } from '../support/text/pluralize.js';
 import { escapeTerminal } from './escape.js';
 
 /** Formatting of times, counters and event data, shared by all reports. */

@@ -1,4 +1,4 @@
-import { obligationToJson } from '../../checkers/core/obligations/obligation.js';
+import { obligationToJson } from '../../checkers/base/obligation.js';
 import { withShortCertificate } from './certificate.js';
 import { stringifySafely } from './escape.js';
 import { deriveReportOutcome } from './outcome.js';

@@ -1,4 +1,4 @@
-import { ownershipTimelineOf } from '../../checkers/analysis/ownership.js';
+import { ownershipTimelineOf } from '../../checkers/evidence/replicas/ownership.js';
 import { ADMIN_CLIENT } from '../history/event.js';
 import type { History } from '../history/history.js';
 

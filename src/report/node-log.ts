@@ -1,8 +1,8 @@
 import { maskReportText } from '../history/output-masking.js';
 import { maskFields } from '../history/secret-fields.js';
-import { truncateText } from '../support/format-text.js';
-import { maskPasswords, redactUrls } from '../support/redact.js';
-import { NODE_EMITTED_AT } from '../support/stack-traces.js';
+import { maskPasswords, redactUrls } from '../support/secrets/redact.js';
+import { truncateText } from '../support/text/format-text.js';
+import { NODE_EMITTED_AT } from '../support/text/stack-traces.js';
 import { escapeTerminal } from './escape.js';
 
 /** What one incarnation printed. The text is read on demand, so that only one log is in memory at a time. */

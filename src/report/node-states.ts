@@ -1,4 +1,4 @@
-import { truncateToWidth } from '../support/display-width.js';
+import { truncateToWidth } from '../support/text/display-width.js';
 import { escapeTerminal, escapeXml } from './escape.js';
 import type { TextLayout } from './terminal/layout.js';
 

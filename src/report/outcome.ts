@@ -1,5 +1,5 @@
-import { matchesExpectedVerdict } from '../../checkers/core/expected-verdict.js';
-import { pluralize } from '../support/pluralize.js';
+import { matchesExpectedVerdict } from '../../checkers/verdict/expected-verdict.js';
+import { pluralize } from '../support/text/pluralize.js';
 import { formatExpectedVerdict, formatUnmetExpectation, type Report } from './report.js';
 
 /** The overall result of a report. All reporters and the exit code take it from `deriveReportOutcome`, so they agree. */

@@ -1,14 +1,9 @@
 import { basename, extname } from 'node:path';
-import type { MaelstromStatistics } from '../../checkers/analysis/maelstrom-statistics.js';
-import type { RunExercise } from '../../checkers/core/exercise/exercise.js';
-import type { ExpectedVerdict } from '../../checkers/core/expected-verdict.js';
-import {
-  isBlocking,
-  type Obligation,
-  type ObligationKind,
-  sortObligations,
-} from '../../checkers/core/obligations/obligation.js';
-import type { Verdict } from '../../checkers/core/verdict.js';
+import { isBlocking, type Obligation, type ObligationKind, sortObligations } from '../../checkers/base/obligation.js';
+import type { Verdict } from '../../checkers/base/verdict.js';
+import type { RunExercise } from '../../checkers/evidence/exercise/exercise.js';
+import type { MaelstromStatistics } from '../../checkers/evidence/workloads/maelstrom-statistics.js';
+import type { ExpectedVerdict } from '../../checkers/verdict/expected-verdict.js';
 import { groupByKey } from '../support/collections.js';
 import { fileOfScenarioPath, joinScenarioPath, splitScenarioPath } from '../support/scenario-path.js';
 import { quoteShellWord } from './escape.js';

@@ -7,10 +7,10 @@
  * If no scenario names it, every run that checks its rules tests it.
  */
 
-import { violatedRules } from '../../checkers/core/expected-verdict.js';
-import { findingIdOf, formatFindingId, ruleOfFinding } from '../../checkers/core/finding-id.js';
-import type { Verdict } from '../../checkers/core/verdict.js';
-import { violationsInReportOrder } from '../../checkers/core/violation-order.js';
+import { findingIdOf, formatFindingId, ruleOfFinding } from '../../checkers/base/finding-id.js';
+import type { Verdict } from '../../checkers/base/verdict.js';
+import { violationsInReportOrder } from '../../checkers/base/violation-order.js';
+import { violatedRules } from '../../checkers/verdict/expected-verdict.js';
 import type { Requirement } from '../history/requirement.js';
 import { groupByKey } from '../support/collections.js';
 import type { Report } from './report.js';

@@ -1,5 +1,5 @@
 import type { History } from '../history/history.js';
-import { formatThousands } from '../support/pluralize.js';
+import { formatThousands } from '../support/text/pluralize.js';
 import { countNeverStarted, findMeasuredPeriod, measuredOperations, recordedWorkload } from './measured-operations.js';
 
 export interface Throughput {

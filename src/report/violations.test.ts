@@ -1,5 +1,5 @@
-import { createFindings, step } from '../../checkers/core/findings.js';
-import type { Verdict } from '../../checkers/core/verdict.js';
+import { createFindings, step } from '../../checkers/base/findings.js';
+import type { Verdict } from '../../checkers/base/verdict.js';
 import { sampleHistory } from '../../test/support/report/sample-history.js';
 import { sampleReport, sampleVerdict } from '../../test/support/report/sample-report.js';
 import { renderJunit } from './ci/junit.js';

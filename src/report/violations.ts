@@ -1,6 +1,6 @@
-import { findingIdOf } from '../../checkers/core/finding-id.js';
-import type { Verdict, Violation, ViolationStep } from '../../checkers/core/verdict.js';
-import { violationsInReportOrder } from '../../checkers/core/violation-order.js';
+import { findingIdOf } from '../../checkers/base/finding-id.js';
+import type { Verdict, Violation, ViolationStep } from '../../checkers/base/verdict.js';
+import { violationsInReportOrder } from '../../checkers/base/violation-order.js';
 import { formatRuledOutLevels } from '../../checkers/serializability/checker.js';
 
 /** A violation with the number that `--violation` takes. */

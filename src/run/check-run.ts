@@ -1,15 +1,15 @@
-import { rowsOfKind } from '../../checkers/analysis/event-index.js';
-import type { Checker, TimeBudget } from '../../checkers/core/checker.js';
-import { measureExercise } from '../../checkers/core/exercise/exercise.js';
-import { concludeRun } from '../../checkers/core/obligations/conclude.js';
-import { decide, type Obligation } from '../../checkers/core/obligations/obligation.js';
+import type { Checker, TimeBudget } from '../../checkers/base/checker.js';
+import { decide, type Obligation } from '../../checkers/base/obligation.js';
+import type { Verdict } from '../../checkers/base/verdict.js';
+import { rowsOfKind } from '../../checkers/evidence/events/event-index.js';
+import { measureExercise } from '../../checkers/evidence/exercise/exercise.js';
+import { concludeRun } from '../../checkers/verdict/obligations/conclude.js';
 import {
   type CheckerRequest,
   createCheckerRequest,
   runCheckers,
   withInvariantsCheck,
-} from '../../checkers/core/run-checkers.js';
-import type { Verdict } from '../../checkers/core/verdict.js';
+} from '../../checkers/verdict/run-checkers.js';
 import { SYSTEMS } from '../banks/registry.js';
 import { ADMIN_CLIENT } from '../history/event.js';
 import type { History } from '../history/history.js';

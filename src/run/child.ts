@@ -1,7 +1,7 @@
 import { SYSTEMS } from '../banks/registry.js';
-import type { System } from '../banks/system/system.js';
 import type { NodeProgram } from '../hosts/node-api/program.js';
 import { serve } from '../hosts/process/serve/serve.js';
+import type { System } from '../system/system.js';
 
 /** Process entry point for one incarnation of a system's node program: `child.js SYSTEM|FILE reference|mutant:NAME|peer:NAME`. */
 

@@ -1,6 +1,6 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
-import { parseGoRunCommand } from '../support/go-command.js';
+import { parseGoRunCommand } from '../support/processes/go-command.js';
 
 // In a kept failure, a path that begins with ./ or ../ is relative to the file, so that the project can move.
 

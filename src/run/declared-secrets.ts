@@ -10,9 +10,15 @@ import { FAULT_KINDS } from '../history/fault-kinds.js';
 import type { Header } from '../history/header.js';
 import { listInheritedNames } from '../scenario/overrides.js';
 import type { Scenario } from '../scenario/scenario.js';
-import { pickVariables, readCallerVariables } from '../support/inherited-variables.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
-import { addCommandSecrets, addSecrets, addSecretVariables, listSecrets, type Secret } from '../support/redact.js';
+import { pickVariables, readCallerVariables } from '../support/processes/inherited-variables.js';
+import {
+  addCommandSecrets,
+  addSecrets,
+  addSecretVariables,
+  listSecrets,
+  type Secret,
+} from '../support/secrets/redact.js';
 import { listImportedModules } from '../support/typescript/user-modules.js';
 import { UserError } from '../support/user-error.js';
 

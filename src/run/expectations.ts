@@ -1,14 +1,14 @@
-import { rowsOfKind } from '../../checkers/analysis/event-index.js';
-import { formatIncarnation, nodeAt } from '../../checkers/analysis/incarnations.js';
-import { clientOperationsOf, findGivenFailure, listClientTurns } from '../../checkers/analysis/operations.js';
 import { formatGaveUp } from '../../checkers/diagnosis/gave-up.js';
+import { clientOperationsOf, findGivenFailure, listClientTurns } from '../../checkers/evidence/calls/operations.js';
+import { rowsOfKind } from '../../checkers/evidence/events/event-index.js';
+import { formatIncarnation, nodeAt } from '../../checkers/evidence/events/incarnations.js';
 import type { History } from '../history/history.js';
 import { withCheckFields } from '../history/meaning-view.js';
 import { findReshardings } from '../history/reshardings.js';
 import { formatScenarioDuration } from '../hosts/node-api/duration.js';
 import type { OperationStep, Scenario } from '../scenario/scenario.js';
 import { groupByKey } from '../support/collections.js';
-import { pluralize } from '../support/pluralize.js';
+import { pluralize } from '../support/text/pluralize.js';
 import { findUnmetBalances } from './expected-balances.js';
 import { findUnmetPublications } from './expected-publications.js';
 import { findMissedTargets } from './missed-targets.js';

@@ -1,12 +1,12 @@
-import { finalReadsOf, hasEndedUnsettled } from '../../checkers/analysis/final-reads.js';
-import { lastErrorsOf } from '../../checkers/analysis/last-errors.js';
-import { clientOperationsOf, ENDED_OK } from '../../checkers/analysis/operations.js';
+import { lastErrorsOf } from '../../checkers/evidence/calls/last-errors.js';
+import { clientOperationsOf, ENDED_OK } from '../../checkers/evidence/calls/operations.js';
+import { finalReadsOf, hasEndedUnsettled } from '../../checkers/evidence/replicas/final-reads.js';
 import type { History } from '../history/history.js';
 import { isFieldMap } from '../history/rename.js';
 import { traitsOf } from '../history/traits.js';
 import type { ExpectedFinalState } from '../scenario/scenario.js';
 import { getOrCreate, groupByKey } from '../support/collections.js';
-import { joinWithAnd, joinWithOr, truncateText } from '../support/format-text.js';
+import { joinWithAnd, joinWithOr, truncateText } from '../support/text/format-text.js';
 import type { UnmetExpectation } from './result.js';
 import { formatValueRule, matchesValueRule } from './value-rule.js';
 

@@ -1,13 +1,13 @@
 /** Compares the messages and local events of a complete run with the scenario's `emits`. */
 
-import { rowsOfKind } from '../../checkers/analysis/event-index.js';
-import { nodeAt } from '../../checkers/analysis/incarnations.js';
+import { rowsOfKind } from '../../checkers/evidence/events/event-index.js';
+import { nodeAt } from '../../checkers/evidence/events/incarnations.js';
 import { NODE_KINDS } from '../history/event.js';
 import type { History } from '../history/history.js';
 import type { ExpectedOrder, ExpectedPublications, PublicationFilter, Scenario } from '../scenario/scenario.js';
 import { getOrCreate, groupByKey } from '../support/collections.js';
-import { joinWithAnd, truncateText } from '../support/format-text.js';
-import { pluralize } from '../support/pluralize.js';
+import { joinWithAnd, truncateText } from '../support/text/format-text.js';
+import { pluralize } from '../support/text/pluralize.js';
 import type { UnmetExpectation } from './result.js';
 import { createRowSelector, type RowSelector } from './row-selector.js';
 import { formatAllowed } from './step-results.js';

@@ -1,4 +1,4 @@
-import { violatedRules } from '../../checkers/core/expected-verdict.js';
+import { violatedRules } from '../../checkers/verdict/expected-verdict.js';
 import { SYSTEMS } from '../banks/registry.js';
 import { parseHistory } from '../history/io/read.js';
 import { memorySink } from '../history/io/recorder/sinks.js';

@@ -1,5 +1,4 @@
 import { basename, isAbsolute } from 'node:path';
-import type { System } from '../banks/system/system.js';
 import { ADMIN_CLIENT, awaitsService, GIVEN_CLIENT, probeClientOf } from '../history/event.js';
 import { GROUPED_HISTORY_FORMAT, type Header, HISTORY_FORMAT } from '../history/header.js';
 import { REVISION } from '../history/revision.js';
@@ -9,6 +8,7 @@ import { conditionsOf, faultModelOf } from '../scenario/conditions.js';
 import type { PlannedNode, Scenario } from '../scenario/scenario.js';
 import { listSectionRequests } from '../scenario/section.js';
 import { VERSION } from '../support/package-root.js';
+import type { System } from '../system/system.js';
 import { protectDeclaredSecrets } from './declared-secrets.js';
 import { sectionDriverOf } from './drivers/section-driver.js';
 import { listStepOperations } from './expectations.js';

@@ -1,4 +1,4 @@
-import type { System } from '../banks/system/system.js';
+import type { System } from '../system/system.js';
 import { testbedOf } from './testbed.js';
 import type { HostTraits } from './testbed-setup.js';
 

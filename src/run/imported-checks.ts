@@ -1,5 +1,5 @@
-import { endSentence } from '../../checkers/core/findings.js';
-import type { Verdict } from '../../checkers/core/verdict.js';
+import { endSentence } from '../../checkers/base/findings.js';
+import type { Verdict } from '../../checkers/base/verdict.js';
 import type { History } from '../history/history.js';
 import { importWarningsOf, skippedWriteOf, whyVerdictIsRuledOut } from '../history/import-notes.js';
 

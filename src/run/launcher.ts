@@ -5,7 +5,7 @@ import type { SimulatorOptions } from '../hosts/sim/simulator.js';
 import { withSimulator } from '../scenario/overrides.js';
 import type { NodeRun, PlannedNode, Scenario } from '../scenario/scenario.js';
 import { isAutomaticSimulator, type SimulatorChoice } from '../scenario/simulator-choice.js';
-import { redactUrls } from '../support/redact.js';
+import { redactUrls } from '../support/secrets/redact.js';
 import type { Divergence } from './divergence.js';
 import { builtInProgram, hasUserPrograms } from './user-programs.js';
 

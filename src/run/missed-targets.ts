@@ -1,7 +1,10 @@
-import { type MaelstromStatistics, maelstromStatisticsOf } from '../../checkers/analysis/maelstrom-statistics.js';
+import {
+  type MaelstromStatistics,
+  maelstromStatisticsOf,
+} from '../../checkers/evidence/workloads/maelstrom-statistics.js';
 import type { History } from '../history/history.js';
 import type { ScenarioTarget } from '../scenario/scenario.js';
-import { formatThousands, pluralize } from '../support/pluralize.js';
+import { formatThousands, pluralize } from '../support/text/pluralize.js';
 import type { UnmetExpectation } from './result.js';
 
 /** Compares the statistics of a complete run with the scenario's targets. */

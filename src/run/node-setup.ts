@@ -1,7 +1,7 @@
-import type { System } from '../banks/system/system.js';
 import { createLazyJson } from '../history/json/lazy-json.js';
 import type { Body, Message } from '../hosts/node-api/message.js';
-import type { SingleRequestOperation } from './clients/operation.js';
+import type { SingleRequestOperation } from '../system/clients/operation.js';
+import type { System } from '../system/system.js';
 import type { Relay } from './relay/relay.js';
 
 /** Sends a system's setup requests, one at a time, to each incarnation that has replied to `init`. */

@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { CHECKERS } from '../../checkers/registry.js';
-import type { System } from '../banks/system/system.js';
 import type { History } from '../history/history.js';
 import { toStoredScenario } from '../history/revision.js';
 import { loadScenarios } from '../scenario/load.js';
@@ -12,6 +11,7 @@ import { ScenarioError } from '../scenario/scenario-error.js';
 import { listPlannedRows, planOf, SECTIONS, withPlan } from '../scenario/section.js';
 import { stringifyExactJson } from '../support/exact-numbers.js';
 import { fileOfScenarioPath } from '../support/scenario-path.js';
+import type { System } from '../system/system.js';
 import { openSystemFile, systemReference } from './open-system.js';
 
 /** The checkers, options and rules that a scenario may refer to. */

@@ -1,16 +1,16 @@
 import { relative, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { type Checker, CheckerError } from '../../checkers/core/checker.js';
-import { adaptCustomChecker } from '../../checkers/core/custom-checker.js';
+import { type Checker, CheckerError } from '../../checkers/base/checker.js';
 import { CHECKERS, isBuiltInChecker } from '../../checkers/registry.js';
+import { adaptCustomChecker } from '../../checkers/verdict/custom-checker.js';
 import { SYSTEMS } from '../banks/registry.js';
-import type { System } from '../banks/system/system.js';
 import type { NodeCommand } from '../hosts/process/node-command.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { listPlannedRows } from '../scenario/section.js';
 import { isSystemPath, loadSystemFile } from '../scenario/system-file/load.js';
 import { SYSTEM_SECTIONS } from '../scenario/system-file/section.js';
-import { addCommandSecrets, addSecrets, recordSecrets, type Secret } from '../support/redact.js';
+import { addCommandSecrets, addSecrets, recordSecrets, type Secret } from '../support/secrets/redact.js';
+import type { System } from '../system/system.js';
 
 /** Each loaded system, with the secrets that loading it has found, such as those of an `envFile`. */
 const systemsByPath = new Map<string, { result: System; added: Secret[] }>();

@@ -1,4 +1,4 @@
-import { isUnconditional } from '../../checkers/analysis/recovery.js';
+import { isUnconditional } from '../../checkers/evidence/availability/recovery.js';
 import { isFinalAnswerCode } from '../history/error-codes.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { testbedOf } from './testbed.js';

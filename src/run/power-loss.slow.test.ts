@@ -1,4 +1,4 @@
-import { rowsOfKind } from '../../checkers/analysis/event-index.js';
+import { rowsOfKind } from '../../checkers/evidence/events/event-index.js';
 import { parseScenario } from '../scenario/parse.js';
 import { SCENARIO_CONTEXT } from './open-scenario.js';
 import { runInSimulation } from './simulate-in-memory.js';

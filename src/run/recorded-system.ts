@@ -1,9 +1,9 @@
-import type { Checker } from '../../checkers/core/checker.js';
-import { uncheckedFindings } from '../../checkers/core/findings.js';
-import { defineSystem } from '../banks/system/define-system.js';
-import type { System } from '../banks/system/system.js';
+import type { Checker } from '../../checkers/base/checker.js';
+import { uncheckedFindings } from '../../checkers/base/findings.js';
 import type { Header } from '../history/header.js';
-import type { ClientOperation } from './clients/operation.js';
+import type { ClientOperation } from '../system/clients/operation.js';
+import { defineSystem } from '../system/define-system.js';
+import type { System } from '../system/system.js';
 import { isBuiltInSystem, ownCheckersOf } from './open-system.js';
 
 /** Returns the fields of a history's header that describe the system. A built-in one's properties are found by its name. */

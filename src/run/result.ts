@@ -1,5 +1,5 @@
-import type { RunVerdict } from '../../checkers/core/obligations/conclude.js';
-import type { Verdict } from '../../checkers/core/verdict.js';
+import type { Verdict } from '../../checkers/base/verdict.js';
+import type { RunVerdict } from '../../checkers/verdict/obligations/conclude.js';
 import type { CapturedTraffic } from '../history/exchange.js';
 import type { History } from '../history/history.js';
 import type { NodeOutput } from '../hosts/sim/simulator.js';

@@ -1,7 +1,7 @@
 import type { ValueRule } from '../scenario/scenario.js';
 import { getOrCreate } from '../support/collections.js';
 import { firstAbove } from '../support/numbers.js';
-import { PLACEHOLDER_START } from '../support/secret-placeholders.js';
+import { PLACEHOLDER_START } from '../support/secrets/secret-placeholders.js';
 import { matchesValueRule } from './value-rule.js';
 
 /** Returns the rows that meet all conditions, in ascending order. A condition is a column's name and a rule for its value. */

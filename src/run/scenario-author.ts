@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { findGeneratingAuthor, type ScenarioAuthor } from '../../checkers/core/obligations/run-facts.js';
+import { findGeneratingAuthor, type ScenarioAuthor } from '../../checkers/verdict/obligations/run-facts.js';
 import type { Header } from '../history/header.js';
 import { digestScenarioPlan } from '../scenario/plan-digest.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';

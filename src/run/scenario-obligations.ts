@@ -1,19 +1,23 @@
-import { rowsOfKind } from '../../checkers/analysis/event-index.js';
-import { runMilestonesOf } from '../../checkers/analysis/incarnations.js';
+import { isBlocking, noteOccurrence, type Obligation, obligate } from '../../checkers/base/obligation.js';
+import type { Verdict } from '../../checkers/base/verdict.js';
+import { isBetweenGroups } from '../../checkers/evidence/bank/transfer-groups.js';
 import {
   clientOperationsOf,
   findExceededLimit,
   findExpiredLimit,
   findFlood,
   findGivenFailure,
-} from '../../checkers/analysis/operations.js';
-import { isBetweenGroups } from '../../checkers/analysis/transfer-groups.js';
-import { type ExpectedVerdict, matchesExpectedVerdict } from '../../checkers/core/expected-verdict.js';
-import { findProxyBypass } from '../../checkers/core/member-output.js';
-import { RUN_COMPLETES, type RunVerdict } from '../../checkers/core/obligations/conclude.js';
-import { isBlocking, noteOccurrence, type Obligation, obligate } from '../../checkers/core/obligations/obligation.js';
-import { operationSourceOf, type ScenarioAuthor, scenarioFieldsOf } from '../../checkers/core/obligations/run-facts.js';
-import type { Verdict } from '../../checkers/core/verdict.js';
+} from '../../checkers/evidence/calls/operations.js';
+import { rowsOfKind } from '../../checkers/evidence/events/event-index.js';
+import { runMilestonesOf } from '../../checkers/evidence/events/incarnations.js';
+import { findProxyBypass } from '../../checkers/evidence/members/member-output.js';
+import { type ExpectedVerdict, matchesExpectedVerdict } from '../../checkers/verdict/expected-verdict.js';
+import { RUN_COMPLETES, type RunVerdict } from '../../checkers/verdict/obligations/conclude.js';
+import {
+  operationSourceOf,
+  type ScenarioAuthor,
+  scenarioFieldsOf,
+} from '../../checkers/verdict/obligations/run-facts.js';
 import { isBuiltInProgram } from '../banks/registry.js';
 import { harnessOf } from '../history/event.js';
 import type { History } from '../history/history.js';
@@ -22,11 +26,11 @@ import { findReshardings } from '../history/reshardings.js';
 import { traitsOf } from '../history/traits.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { listPlannedRows, SECTIONS } from '../scenario/section.js';
-import { pluralize } from '../support/pluralize.js';
+import { pluralize } from '../support/text/pluralize.js';
+import { isWirePattern, type MessagePattern } from '../system/faults/fault.js';
 import { splitMix } from './drivers/requests.js';
 import { listStepOperations, stuckReason } from './expectations.js';
 import { listUncheckedOrders } from './expected-publications.js';
-import { isWirePattern, type MessagePattern } from './faults/fault.js';
 import { hasAdminClient } from './header.js';
 import type { UnmetExpectation } from './result.js';
 import { testbedOf } from './testbed.js';

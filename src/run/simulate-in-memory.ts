@@ -1,4 +1,4 @@
-import type { TimeBudget } from '../../checkers/core/checker.js';
+import type { TimeBudget } from '../../checkers/base/checker.js';
 import type { History } from '../history/history.js';
 import { parseHistory } from '../history/io/read.js';
 import { createMemoryRecorder, type MemoryRecorder } from '../history/io/recorder/memory-recorder.js';

@@ -1,7 +1,7 @@
 /** Compares what the operation of a step has returned with the step's `expect`. */
 
-import { isRefusedResult } from '../../checkers/analysis/classify-reply.js';
-import { lastRepliesOf } from '../../checkers/analysis/replies.js';
+import { isRefusedResult } from '../../checkers/evidence/calls/classify-reply.js';
+import { lastRepliesOf } from '../../checkers/evidence/calls/replies.js';
 import { statusOfReply } from '../history/error-table.js';
 import type { SystemSpec } from '../history/header.js';
 import type { History } from '../history/history.js';
@@ -9,8 +9,8 @@ import { withCheckFields } from '../history/meaning-view.js';
 import { maskQuotedData } from '../history/output-masking.js';
 import type { AllowedOutcome, OperationStep } from '../scenario/scenario.js';
 import { isJsonContainer } from '../support/exact-numbers.js';
-import { joinWithAnd, truncateText } from '../support/format-text.js';
-import type { OperationCompletion } from './clients/session.js';
+import { joinWithAnd, truncateText } from '../support/text/format-text.js';
+import type { OperationCompletion } from '../system/clients/session.js';
 import { differsOnlyInType, formatValueRule, matchesValueRule, readBodyField } from './value-rule.js';
 
 export interface StepObservation {

@@ -1,7 +1,7 @@
 import type { EventLine } from '../history/event.js';
 import type { PendingTimer } from '../hosts/host.js';
 import { createEventQueue } from '../hosts/sim/event-queue.js';
-import type { NodeAction } from './faults/fault.js';
+import type { NodeAction } from '../system/faults/fault.js';
 import type { Relay } from './relay/relay.js';
 import { createSupervisor } from './supervisor.js';
 

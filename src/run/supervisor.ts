@@ -1,8 +1,8 @@
 import { summarizeExit } from '../../checkers/more/protocol/exit-summary.js';
 import type { EventLine } from '../history/event.js';
 import type { ExitStatus } from '../hosts/host.js';
+import type { NodeAction } from '../system/faults/fault.js';
 import type { ClientProcess } from './clients/client-process.js';
-import type { NodeAction } from './faults/fault.js';
 import { createInitHandshake, type InitSettings } from './init-handshake.js';
 
 /**

@@ -1,7 +1,7 @@
 import type { FaultHost } from '../history/fault-kind-row.js';
 import type { Scenario } from '../scenario/scenario.js';
-import { inheritForNode } from '../support/inherited-variables.js';
-import { findCommandInputs, listProgramSources } from '../support/program-sources.js';
+import { inheritForNode } from '../support/processes/inherited-variables.js';
+import { findCommandInputs, listProgramSources } from '../support/user-code/program-sources.js';
 
 /** What must be known about the programs of a testbed outside a run: to plan it, to launch them, and to explain why they did not start. */
 export interface TestbedSetup {

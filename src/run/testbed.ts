@@ -1,6 +1,5 @@
-import type { TimeBudget } from '../../checkers/core/checker.js';
-import type { Obligation } from '../../checkers/core/obligations/obligation.js';
-import type { System } from '../banks/system/system.js';
+import type { TimeBudget } from '../../checkers/base/checker.js';
+import type { Obligation } from '../../checkers/base/obligation.js';
 import type { Header } from '../history/header.js';
 import type { History } from '../history/history.js';
 import { traitsOf } from '../history/traits.js';
@@ -10,8 +9,9 @@ import { createSimulator, type NodeOutput, type Simulator, type SimulatorOptions
 import { isLimitSet } from '../scenario/overrides.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { listPlannedRows, SECTIONS } from '../scenario/section.js';
-import { maskSecrets } from '../support/redact.js';
-import type { UnsupportedHosts } from './faults/fault.js';
+import { maskSecrets } from '../support/secrets/redact.js';
+import type { UnsupportedHosts } from '../system/faults/fault.js';
+import type { System } from '../system/system.js';
 import type { RunOutcome, RunResult, TestbedOptions } from './result.js';
 import { type Supervise, superviseNodes } from './runner/participants.js';
 import { nodesSetup, type TestbedSetup } from './testbed-setup.js';

@@ -1,8 +1,8 @@
 import { traitsOf } from '../history/traits.js';
 import { listPlannedRows, planOf, SECTIONS } from '../scenario/section.js';
-import type { FaultTrigger, UnsupportedHosts } from './faults/fault.js';
-import { findUnsupportedHosts } from './faults/host-support.js';
-import { FAULTS } from './faults/registry.js';
+import type { FaultTrigger, UnsupportedHosts } from '../system/faults/fault.js';
+import { findUnsupportedHosts } from '../system/faults/host-support.js';
+import { FAULTS } from '../system/faults/registry.js';
 import { type HostNeeds, testbedOf } from './testbed.js';
 
 /** Returns an error message if the host cannot run the scenario or one of its faults. */

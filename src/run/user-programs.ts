@@ -1,6 +1,6 @@
-import type { System } from '../banks/system/system.js';
 import type { NodeProgram } from '../hosts/node-api/program.js';
 import { isPeer, type NodeRun, type Scenario } from '../scenario/scenario.js';
+import type { System } from '../system/system.js';
 
 /** Returns the commands that the scenario's nodes and clients run. It is empty if all of them are built in. */
 export function userCommandsOf({ nodes, client }: Pick<Scenario, 'nodes' | 'client'>): string[][] {

@@ -1,7 +1,7 @@
 import { isFieldMap } from '../history/rename.js';
 import type { ValueRule } from '../scenario/scenario.js';
 import { isBelow, isExactNumber } from '../support/exact-numbers.js';
-import { matchesPlaceholders } from '../support/secret-placeholders.js';
+import { matchesPlaceholders } from '../support/secrets/secret-placeholders.js';
 
 /** A missing value matches no rule, not even null, so that a misspelled field cannot pass. */
 export function matchesValueRule(rule: ValueRule, value: unknown): boolean {

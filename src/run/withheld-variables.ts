@@ -2,8 +2,8 @@
 
 import { readFileSync, statSync } from 'node:fs';
 import type { Scenario } from '../scenario/scenario.js';
-import { joinWithAnd } from '../support/format-text.js';
-import { readCallerVariables } from '../support/inherited-variables.js';
+import { readCallerVariables } from '../support/processes/inherited-variables.js';
+import { joinWithAnd } from '../support/text/format-text.js';
 import { testbedOf } from './testbed.js';
 import type { ProgramEnvironment } from './testbed-setup.js';
 

@@ -7,16 +7,16 @@ import { join } from 'node:path';
 import { stepLimitSeconds } from '../hosts/sim/step-limit.js';
 import { stopSimulationsWhen } from '../run/simulation-watch.js';
 import { type Activity, beginActivity, observeActivities, setActivityDetail } from '../support/activity.js';
-import { shareCommandCache } from '../support/command-cache.js';
-import { createHangDetector, HANG_CHECK_MS, sampleProcessTree } from '../support/hang-detector.js';
+import { shareCommandCache } from '../support/files/command-cache.js';
+import { openUnnamedFile } from '../support/files/unnamed-file.js';
 import { importNatively } from '../support/import-file.js';
 import { compiledEntry } from '../support/package-root.js';
-import { guardGroup, releaseGroup } from '../support/process-groups.js';
-import { addSecrets, listSecrets, type Secret } from '../support/redact.js';
-import { addSeenSecret, type SeenSecret, takeSeenSecrets } from '../support/seen-secrets.js';
-import { withAllCores } from '../support/shared-core.js';
-import { openUnnamedFile } from '../support/unnamed-file.js';
-import { NODE_LINK_FLAGS, SIMULATION_V8_FLAGS } from '../support/v8-flags.js';
+import { createHangDetector, HANG_CHECK_MS, sampleProcessTree } from '../support/processes/hang-detector.js';
+import { guardGroup, releaseGroup } from '../support/processes/process-groups.js';
+import { withAllCores } from '../support/processes/shared-core.js';
+import { NODE_LINK_FLAGS, SIMULATION_V8_FLAGS } from '../support/processes/v8-flags.js';
+import { addSecrets, listSecrets, type Secret } from '../support/secrets/redact.js';
+import { addSeenSecret, type SeenSecret, takeSeenSecrets } from '../support/secrets/seen-secrets.js';
 import type { PortableScenario } from './open-system.js';
 
 /** A scenario, and the digest of its run in the programs' own processes. A worker must reproduce it before it hosts them. */

@@ -1,5 +1,5 @@
 import { OWN_SCENARIO_CONTEXT, SCENARIO_CONTEXT } from '../run/open-scenario.js';
-import { addSecrets, addSecretVariables, resetSecrets } from '../support/redact.js';
+import { addSecrets, addSecretVariables, resetSecrets } from '../support/secrets/redact.js';
 import { parseScenario } from './parse.js';
 
 beforeEach(() => addSecrets([{ name: 'A_TOKEN', value: 'made-up-of-the-shell', isWithheld: true }]));

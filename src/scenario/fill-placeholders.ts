@@ -3,9 +3,9 @@
  * the user's files define or list under `inheritEnv`. A history or a job may come from anyone, so its own list does not count.
  */
 
-import type { System } from '../banks/system/system.js';
-import { listSecrets, type Secret } from '../support/redact.js';
-import { restorePlaceholders } from '../support/secret-placeholders.js';
+import { listSecrets, type Secret } from '../support/secrets/redact.js';
+import { restorePlaceholders } from '../support/secrets/secret-placeholders.js';
+import type { System } from '../system/system.js';
 import type { ScenarioDocument } from './document.js';
 import { SECTIONS } from './section.js';
 import type { YamlMap, YamlNode } from './yaml/tree.js';

@@ -3,8 +3,8 @@
  * histories, workers and the shrinker see ordinary scenarios. Its values keep their positions, so an error points into the matrix.
  */
 import { isSecretField } from '../history/secret-fields.js';
-import { pluralize } from '../support/pluralize.js';
-import { maskSecrets } from '../support/redact.js';
+import { maskSecrets } from '../support/secrets/redact.js';
+import { pluralize } from '../support/text/pluralize.js';
 import type { ScenarioDocument } from './document.js';
 import { changeChild, childOf, mapAt, scalarValueOf, withoutChild } from './short-forms/edit.js';
 import { unknownNameFields } from './validate/unknown-name.js';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { findGeneratingAuthor } from '../../checkers/core/obligations/run-facts.js';
+import { findGeneratingAuthor } from '../../checkers/verdict/obligations/run-facts.js';
 import { countNearbySchedules } from '../features/search/kept/nearby-schedule.js';
 import { REVISION } from '../history/revision.js';
 import { openScenario, SCENARIO_CONTEXT } from '../run/open-scenario.js';

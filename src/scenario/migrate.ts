@@ -1,6 +1,6 @@
-import type { System } from '../banks/system/system.js';
 import { markGeneratedScenario, REVISION } from '../history/revision.js';
 import { traitsOf } from '../history/traits.js';
+import type { System } from '../system/system.js';
 import type { ScenarioDocument } from './document.js';
 import { withoutMatchingDigest } from './plan-digest.js';
 import { resolveSpan } from './resolve/durations.js';

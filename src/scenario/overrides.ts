@@ -1,6 +1,6 @@
 import { traitsOf } from '../history/traits.js';
 import { type Transport, usesStdio } from '../hosts/node-api/transport.js';
-import { redactUrls } from '../support/redact.js';
+import { redactUrls } from '../support/secrets/redact.js';
 import { resolveMutantRun } from './resolve/nodes.js';
 import { isPeer, type Scenario } from './scenario.js';
 import type { SimulatorChoice } from './simulator-choice.js';

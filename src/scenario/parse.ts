@@ -1,9 +1,9 @@
 import { basename } from 'node:path';
 import { SYSTEMS } from '../banks/registry.js';
-import type { System } from '../banks/system/system.js';
-import { FAULTS } from '../run/faults/registry.js';
 import { fileOfScenarioPath } from '../support/scenario-path.js';
-import { PLACEHOLDER_START } from '../support/secret-placeholders.js';
+import { PLACEHOLDER_START } from '../support/secrets/secret-placeholders.js';
+import { FAULTS } from '../system/faults/registry.js';
+import type { System } from '../system/system.js';
 import { assumeSystem, reportMissingNode } from './advice/assume-system.js';
 import { createScenarioDocument, type EditableDocument, MAX_FOUND_ERRORS, type ScenarioDocument } from './document.js';
 import { fillPlaceholders } from './fill-placeholders.js';

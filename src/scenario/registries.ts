@@ -1,5 +1,5 @@
-import type { System } from '../banks/system/system.js';
-import type { Fault } from '../run/faults/fault.js';
+import type { Fault } from '../system/faults/fault.js';
+import type { System } from '../system/system.js';
 
 /** The checkers, systems and faults that a scenario may name. */
 export interface ScenarioRegistries {

@@ -1,6 +1,6 @@
 import { groupByKey } from '../support/collections.js';
-import { joinWithAnd } from '../support/format-text.js';
-import { maskPasswords } from '../support/redact.js';
+import { maskPasswords } from '../support/secrets/redact.js';
+import { joinWithAnd } from '../support/text/format-text.js';
 import { UserError } from '../support/user-error.js';
 
 /** One error in a scenario file, with its position. */

@@ -1,12 +1,12 @@
-import type { MoveRequest, ReshardRequest } from '../banks/system/resharding.js';
-import type { SetupRequest, System } from '../banks/system/system.js';
 import type { ServiceCondition } from '../history/event.js';
 import type { CheckRequest, FaultModel } from '../history/header.js';
 import type { DurationDistribution } from '../hosts/node-api/duration.js';
 import type { Body } from '../hosts/node-api/message.js';
 import type { Transport } from '../hosts/node-api/transport.js';
-import type { KeyDistribution } from '../run/clients/account-sampler.js';
-import type { PlannedFault, TriggerPattern, WaitCondition } from '../run/faults/fault.js';
+import type { KeyDistribution } from '../system/clients/account-sampler.js';
+import type { PlannedFault, TriggerPattern, WaitCondition } from '../system/faults/fault.js';
+import type { MoveRequest, ReshardRequest } from '../system/resharding.js';
+import type { SetupRequest, System } from '../system/system.js';
 import type { SimulatorChoice } from './simulator-choice.js';
 
 /** A validated scenario. Defaults are filled in, and durations are in nanoseconds. */

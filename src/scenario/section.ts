@@ -1,7 +1,7 @@
-import type { Obligation } from '../../checkers/core/obligations/obligation.js';
-import type { System } from '../banks/system/system.js';
+import type { Obligation } from '../../checkers/base/obligation.js';
 import type { Header } from '../history/header.js';
 import type { History } from '../history/history.js';
+import type { System } from '../system/system.js';
 import type { ScenarioDocument } from './document.js';
 import type { KnownNames } from './resolve/known-names.js';
 import type { OperationStep, PlannedNode, Scenario } from './scenario.js';

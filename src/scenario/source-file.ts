@@ -1,5 +1,5 @@
 import { closeSync, openSync, readSync } from 'node:fs';
-import { decodeText, NotTextError, normalizeNewlines } from '../support/plain-text.js';
+import { decodeText, NotTextError, normalizeNewlines } from '../support/text/plain-text.js';
 import { ScenarioError } from './scenario-error.js';
 
 const MAX_BYTES = 1024 * 1024;

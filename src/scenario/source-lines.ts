@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import type { Obligation } from '../../checkers/core/obligations/obligation.js';
+import type { Obligation } from '../../checkers/base/obligation.js';
 import { fileOfScenarioPath } from '../support/scenario-path.js';
 import type { ScenarioDocument } from './document.js';
 import { parseCheckEntry } from './resolve/checks.js';

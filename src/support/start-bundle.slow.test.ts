@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { fillCacheFolder } from './files/user-cache.js';
 import { compiledEntry, PACKAGE_ROOT } from './package-root.js';
-import { fillCacheFolder } from './user-cache.js';
 
 let home: string;
 const cache = () => join(home, 'touchstone');

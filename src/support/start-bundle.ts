@@ -11,7 +11,7 @@ import {
   locateCacheFolder,
   pruneCache,
   touchIfIntact,
-} from './user-cache.js';
+} from './files/user-cache.js';
 
 /**
  * The product is one CommonJS bundle in ASCII, which exports a function for each entry point. Compiling it takes longer than a short

@@ -1,5 +1,5 @@
-import { rowsOfKind } from '../../checkers/analysis/event-index.js';
-import { runMilestonesOf } from '../../checkers/analysis/incarnations.js';
+import { rowsOfKind } from '../../checkers/evidence/events/event-index.js';
+import { runMilestonesOf } from '../../checkers/evidence/events/incarnations.js';
 import { SYSTEMS } from '../../src/banks/registry.js';
 import { createSeedTally, mergeTally, type SeedTally, tallyRun } from '../../src/features/search/explore/tally.js';
 import type { History } from '../../src/history/history.js';

@@ -1,4 +1,4 @@
-import { violatedRules } from '../../checkers/core/expected-verdict.js';
+import { violatedRules } from '../../checkers/verdict/expected-verdict.js';
 import type { SeedTally } from '../../src/features/search/explore/tally.js';
 import { isReproducible, writeShrunkScenario } from '../../src/features/search/shrink/scenario-file.js';
 import { type ShrunkScenario, shrink } from '../../src/features/search/shrink/shrink.js';

@@ -1,6 +1,6 @@
-import { runChecker } from '../../checkers/core/run-checker.js';
+import type { TimedOp } from '../../checkers/engines/order/model.js';
 import { linearizability } from '../../checkers/more/linearizability/checker.js';
-import type { TimedOp } from '../../checkers/more/linearizability/search.js';
+import { runChecker } from '../../checkers/verdict/run-checker.js';
 import { importOperations } from '../../src/api/histories.js';
 import type { CustomModel } from '../../src/app/user-model.js';
 import { adaptCustomModel } from '../../src/features/logs/models/custom-model.js';

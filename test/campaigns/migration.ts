@@ -1,4 +1,4 @@
-import { rowsOfKind, txAt } from '../../checkers/analysis/event-index.js';
+import { rowsOfKind, txAt } from '../../checkers/evidence/events/event-index.js';
 import { type SeedTally, tallyRun } from '../../src/features/search/explore/tally.js';
 import type { History } from '../../src/history/history.js';
 import { SCENARIO_CONTEXT } from '../../src/run/open-scenario.js';

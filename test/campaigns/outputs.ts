@@ -1,4 +1,4 @@
-import { concludeRun } from '../../checkers/core/obligations/conclude.js';
+import { concludeRun } from '../../checkers/verdict/obligations/conclude.js';
 import { runSelectedChecks } from '../../src/app/history-report.js';
 import { SYSTEMS } from '../../src/banks/registry.js';
 import { courseOf } from '../../src/features/courses/banks/courses.js';

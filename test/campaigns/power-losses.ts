@@ -6,7 +6,7 @@ import { openScenario } from '../../src/run/open-scenario.js';
 import { checkInSimulation } from '../../src/run/simulate-in-memory.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
-import { guardFolder } from '../../src/support/process-groups.js';
+import { guardFolder } from '../../src/support/processes/process-groups.js';
 import {
   buildStore,
   CORRECT_LOGS,

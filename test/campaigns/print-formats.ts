@@ -1,6 +1,6 @@
 import { decodeAssignmentText } from '../../src/features/courses/inputs/read-text.js';
 import { createSeedTally } from '../../src/features/search/explore/tally.js';
-import { stripLogPrefixes } from '../../src/support/plain-text.js';
+import { stripLogPrefixes } from '../../src/support/text/plain-text.js';
 import type { Campaign } from './campaign.js';
 import { checkAssignmentOutput } from './outputs.js';
 import { type BankRun, generateBankRun, withImpossibleBalance } from './print-formats/bank-run.js';

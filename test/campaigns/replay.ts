@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { violatedRules } from '../../checkers/core/expected-verdict.js';
+import { violatedRules } from '../../checkers/verdict/expected-verdict.js';
 import type { SeedTally } from '../../src/features/search/explore/tally.js';
 import { replayRecordedRun as replayHistory } from '../../src/features/search/replay/replay.js';
 import { parseHistory } from '../../src/history/io/read.js';

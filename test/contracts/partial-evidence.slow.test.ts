@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { violatedRules } from '../../checkers/core/expected-verdict.js';
-import { concludeRun } from '../../checkers/core/obligations/conclude.js';
-import { runCheckers } from '../../checkers/core/run-checkers.js';
+import { violatedRules } from '../../checkers/verdict/expected-verdict.js';
+import { concludeRun } from '../../checkers/verdict/obligations/conclude.js';
+import { runCheckers } from '../../checkers/verdict/run-checkers.js';
 import { type EditableEvent, editableEventsOf } from '../../src/features/selftest/editable-event.js';
 import { createHistoryEditor } from '../../src/features/selftest/history-editor.js';
 import type { History } from '../../src/history/history.js';

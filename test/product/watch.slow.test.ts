@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { isGroupAlive } from '../../src/support/process-groups.js';
+import { isGroupAlive } from '../../src/support/processes/process-groups.js';
 import { killCliProcesses, startCliProcess } from '../support/cli/cli-process.js';
 import { openPseudoTerminal, testInTerminal } from '../support/cli/pseudo-terminal.js';
 

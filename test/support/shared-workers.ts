@@ -1,5 +1,5 @@
 import { withSharedWorkers } from '../../src/run/worker-pool.js';
-import { withCommandCache } from '../../src/support/command-cache.js';
+import { withCommandCache } from '../../src/support/files/command-cache.js';
 
 /**
  * Lets the tests of a file pass their worker processes on to each other. A worker keeps the programs that it has loaded, so these

@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { SYSTEMS } from '../../src/banks/registry.js';
-import { applyMutantDiff } from '../../src/banks/system/mutant-diff.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
+import { applyMutantDiff } from '../../src/system/mutant-diff.js';
 
 const DIFFS = Object.entries(SYSTEMS).flatMap(([system, { mutants }]) =>
   Object.entries(mutants).flatMap(([name, { diff }]) => (diff === undefined ? [] : [{ system, name, diff }])),

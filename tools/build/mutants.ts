@@ -4,9 +4,9 @@ import { join, relative } from 'node:path';
 import { brotliCompressSync, constants } from 'node:zlib';
 import { context } from 'esbuild';
 import { SYSTEMS } from '../../src/banks/registry.js';
-import { mutantArchivePath } from '../../src/banks/system/mutant.js';
-import { applyMutantDiff } from '../../src/banks/system/mutant-diff.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
+import { mutantArchivePath } from '../../src/system/mutant.js';
+import { applyMutantDiff } from '../../src/system/mutant-diff.js';
 import type { BuiltFile } from './update-dist.js';
 
 const readSource = (file: string) => readFileSync(join(PACKAGE_ROOT, file), 'utf8');

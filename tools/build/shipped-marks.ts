@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { parseMarks } from '../../src/banks/system/marks.js';
-import { SHIPPED_MARKS_FILE } from '../../src/banks/system/requirements.js';
-import { readSpecFile } from '../../src/banks/system/spec-file.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
+import { parseMarks } from '../../src/system/marks.js';
+import { SHIPPED_MARKS_FILE } from '../../src/system/requirements.js';
+import { readSpecFile } from '../../src/system/spec-file.js';
 import type { BuiltFile } from './update-dist.js';
 
 /** Parses the requirements of the node protocol and of each bank. */

@@ -6,7 +6,6 @@ import { SYSTEMS } from '../../src/banks/registry.js';
 import { createFullProgram } from '../../src/cli/program.js';
 import { courseOf } from '../../src/features/courses/banks/courses.js';
 import { JUDGMENTS } from '../../src/features/services/compare/judgments/table.js';
-import { FAULTS } from '../../src/run/faults/registry.js';
 import { SCENARIO_CONTEXT } from '../../src/run/open-scenario.js';
 import { embedSchema, SCHEMA_DEFINITIONS } from '../../src/scenario/schema/definitions.js';
 import { FAULT_TIMING_SCHEMAS } from '../../src/scenario/schema/faults.js';
@@ -16,6 +15,7 @@ import { GENERATOR_WORDS } from '../../src/scenario/system-file/generator-schema
 import { systemEditorSchema } from '../../src/scenario/system-file/schema.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
+import { FAULTS } from '../../src/system/faults/registry.js';
 import { describeFaultsByHost } from './fault-hosts.js';
 import { asSentence, inlineCode, markdownTable } from './markdown.js';
 import { type DocumentedSchema, describeValue, listSchemaRows, SCHEMA_HEADINGS, schemaTable } from './schema-table.js';

@@ -1,5 +1,5 @@
 import { addEventHandler } from 'jest-circus';
-import { resetSecrets } from '../../src/support/redact.js';
+import { resetSecrets } from '../../src/support/secrets/redact.js';
 import { recordCost } from './costs.js';
 
 function finishFile(): void {

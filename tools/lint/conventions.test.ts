@@ -146,7 +146,7 @@ function onlyReExports(text: string): boolean {
 test('every checker, fault and system is registered', () => {
   const forgotten = [
     ...unregistered('checkers', /^export const \w+: Checker\b/m),
-    ...unregistered('src/run/faults', /^export const \w+: Fault\b/m),
+    ...unregistered('src/system/faults', /^export const \w+: Fault\b/m),
     ...unregistered('src/banks', /^export const \w+: Bank</m, CATALOG),
   ];
   expect(forgotten).toEqual([]);

@@ -25,7 +25,7 @@ const DETERMINISTIC = {
     'src/banks',
     'src/run/drivers',
     'src/run/clients',
-    'src/run/faults',
+    'src/system/faults',
     'src/run/relay',
     'src/hosts/node-api',
     'src/features/clusters/adapter/api',
@@ -61,8 +61,8 @@ export const SCENARIO_INTERPRETERS: FileSet = {
   except: [
     'src/scenario/source-file.ts',
     'src/scenario/system-file',
-    'src/banks/system/mutant.ts',
-    'src/banks/system/spec-file.ts',
+    'src/system/mutant.ts',
+    'src/system/spec-file.ts',
   ],
 };
 
@@ -84,7 +84,7 @@ const WRITES_OWN_MESSAGES = {
   ],
   // This code also reads the messages of servers and users' programs, or has fields for the messages of nodes.
   except: [
-    'src/run/faults',
+    'src/system/faults',
     'src/features/clusters/adapter',
     'src/features/clusters/definition',
     'src/features/clusters/members',
@@ -166,7 +166,7 @@ export const BANS: readonly Ban[] = [
         'src/run/child.ts',
         'src/hosts/process',
         'src/features/clusters/adapter/adapter-main.ts',
-        'src/support/user-code-guards.ts',
+        'src/support/user-code/user-code-guards.ts',
         'test/campaigns',
       ],
     },
@@ -189,13 +189,13 @@ export const BANS: readonly Ban[] = [
 
 /** The files that may import each package. Keeping a dependency in one place makes it easy to replace. */
 export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
-  acorn: ['src/support/function-source.ts', 'links/node/module-body.ts'],
-  ajv: ['checkers', 'src/banks', 'src/scenario', 'src/history/io', 'src/support/schema-fast-path.ts'],
+  acorn: ['src/support/user-code/function-source.ts', 'links/node/module-body.ts'],
+  ajv: ['checkers', 'src/banks', 'src/scenario', 'src/history/io', 'src/support/data/schema-fast-path.ts'],
   commander: ['bench', 'src/cli', 'src/features', 'test/campaigns', 'tools/docs'],
-  '@exodus': ['src/support/plain-text.ts', 'src/features/clusters/requests/http-body.ts'],
+  '@exodus': ['src/support/text/plain-text.ts', 'src/features/clusters/requests/http-body.ts'],
   'jest-circus': ['tools/jest'],
   'csv-stringify': ['src/report/ci/tables.ts'],
-  'markdown-it': ['src/support/markdown-spans.ts'],
+  'markdown-it': ['src/support/text/markdown-spans.ts'],
   shlex: ['src/app/split-command.ts'],
   tinyqueue: ['checkers', 'src/hosts/sim/event-queue.ts'],
   '@babel': ['tools/lint/code-only.ts'],
@@ -222,7 +222,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
     'tools/build',
     'src/app',
     'src/features/workers/job',
-    'src/support/source-files.ts',
+    'src/support/user-code/source-files.ts',
     'src/cli/starters/starter.ts',
     'src/cli/starters/pack-package.ts',
     'src/features/clusters/definition/group-schema.ts',

@@ -27,7 +27,7 @@ export function featureOf(path: string): string | undefined {
 const IMPORT_ALL_FEATURES = ['src/api/exports.ts', 'src/run/child.ts'];
 
 const BASE = ['src/support', 'src/history', 'specs'];
-const SYSTEMS = [...BASE, 'checkers', 'src/hosts/node-api', 'src/run/clients', 'src/banks/system'];
+const SYSTEMS = [...BASE, 'checkers', 'src/hosts/node-api', 'src/run/clients', 'src/system'];
 const RUNS = [...SYSTEMS, 'src/banks/registry.ts', 'src/scenario', 'src/run', 'src/hosts', 'src/nats'];
 const APP = [...RUNS, 'src/report', 'src/app', 'src/conform'];
 

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { formatFindingId, type NamedRule } from '../../../checkers/core/finding-id.js';
+import { formatFindingId, type NamedRule } from '../../../checkers/base/finding-id.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 
 /**

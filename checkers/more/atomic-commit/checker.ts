@@ -1,9 +1,5 @@
 import type { History } from '../../../src/history/history.js';
-import { runMilestonesOf } from '../../analysis/incarnations.js';
-import { excludeIfPeersReport, nodesOmittingEvent, reportingNodes } from '../../analysis/omitted-events.js';
-import { ownershipTimelineOf } from '../../analysis/ownership.js';
-import { reportedPostingsOf } from '../../analysis/postings.js';
-import { type Checker, type Findings, livenessRules, safetyRules } from '../../core/checker.js';
+import { type Checker, type Findings, livenessRules, safetyRules } from '../../base/checker.js';
 import {
   createFindings,
   type Explanation,
@@ -11,12 +7,14 @@ import {
   step,
   unsupportedFindings,
   withCause,
-} from '../../core/findings.js';
-import { whyNoFinalState, whyNoQuorum } from '../../core/preconditions.js';
+} from '../../base/findings.js';
 import { extendCause } from '../../diagnosis/extend-cause.js';
 import { explainLogState } from '../../diagnosis/log-state.js';
 import { explainStuckTransaction } from '../../diagnosis/stuck-transaction.js';
-import { checkCoordinatorResult, checkPrepareTerms } from './coordinator.js';
+import { reportedPostingsOf } from '../../evidence/bank/postings.js';
+import { runMilestonesOf } from '../../evidence/events/incarnations.js';
+import { excludeIfPeersReport, nodesOmittingEvent, reportingNodes } from '../../evidence/events/omitted-events.js';
+import { whyNoFinalState, whyNoQuorum } from '../../evidence/faults/preconditions.js';
 import {
   type CommitAction,
   type CrossClusterTransaction,
@@ -24,7 +22,9 @@ import {
   crossClusterTransactionsOf,
   firstCommitAction,
   votersOf,
-} from './two-phase-commit.js';
+} from '../../evidence/protocols/two-phase-commit.js';
+import { ownershipTimelineOf } from '../../evidence/replicas/ownership.js';
+import { checkCoordinatorResult, checkPrepareTerms } from './coordinator.js';
 
 /**
  * Checks two-phase commit: a transaction that spans two clusters is applied by both or by neither. The checker looks at

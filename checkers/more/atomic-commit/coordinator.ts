@@ -1,17 +1,17 @@
 import type { History } from '../../../src/history/history.js';
 import { groupByKey } from '../../../src/support/collections.js';
-import { finalReadsOf } from '../../analysis/final-reads.js';
-import { runMilestonesOf } from '../../analysis/incarnations.js';
-import { oncePerHistory } from '../../analysis/once-per-history.js';
-import { clientOperationsOf } from '../../analysis/operations.js';
-import { formatTransferRequest, transferRequestsOf } from '../../analysis/transfer-requests.js';
-import { type Explanation, type FindingsBuilder, step } from '../../core/findings.js';
+import { type Explanation, type FindingsBuilder, step } from '../../base/findings.js';
+import { oncePerHistory } from '../../base/once-per-history.js';
+import { formatTransferRequest, transferRequestsOf } from '../../evidence/bank/transfer-requests.js';
+import { clientOperationsOf } from '../../evidence/calls/operations.js';
+import { runMilestonesOf } from '../../evidence/events/incarnations.js';
 import {
   type CrossClusterTransaction,
   commitActionStep,
   crossClusterTransactionsOf,
   firstCommitAction,
-} from './two-phase-commit.js';
+} from '../../evidence/protocols/two-phase-commit.js';
+import { finalReadsOf } from '../../evidence/replicas/final-reads.js';
 
 const TERMS = ['from', 'to', 'amount'];
 

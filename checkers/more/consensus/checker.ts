@@ -1,16 +1,22 @@
 import type { ConsensusSpec } from '../../../src/history/consensus-spec.js';
 import type { History } from '../../../src/history/history.js';
-import { nodeAt } from '../../analysis/incarnations.js';
-import { nodesOmittingEvent } from '../../analysis/omitted-events.js';
-import { parseBallot, parseInstances } from '../../analysis/paxos-fields.js';
-import { type Checker, type Findings, safetyRules } from '../../core/checker.js';
-import { unsupportedFindings } from '../../core/findings.js';
-import { firstStateLoss } from '../../core/preconditions.js';
-import { onLead, onProposals, onVotes } from './ballots.js';
-import { checkChosenEffects, checkPaxosAgreement, onCatchUp, onCommit, onExecute } from './chosen.js';
-import { onOutcome, onPost } from './outcomes.js';
-import { onPrepare, onPromise } from './promises.js';
-import { createPaxosState, isChosen, type PaxosEvent, type PaxosState, type VoteTally } from './state.js';
+import { type Checker, type Findings, safetyRules } from '../../base/checker.js';
+import { unsupportedFindings } from '../../base/findings.js';
+import { onLead, onProposals, onVotes } from '../../engines/paxos/ballots.js';
+import { checkChosenEffects, checkPaxosAgreement, onCatchUp, onCommit, onExecute } from '../../engines/paxos/chosen.js';
+import { onOutcome, onPost } from '../../engines/paxos/outcomes.js';
+import { onPrepare, onPromise } from '../../engines/paxos/promises.js';
+import {
+  createPaxosState,
+  isChosen,
+  type PaxosEvent,
+  type PaxosState,
+  type VoteTally,
+} from '../../engines/paxos/state.js';
+import { nodeAt } from '../../evidence/events/incarnations.js';
+import { nodesOmittingEvent } from '../../evidence/events/omitted-events.js';
+import { firstStateLoss } from '../../evidence/faults/preconditions.js';
+import { parseBallot, parseInstances } from '../../evidence/protocols/paxos-fields.js';
 
 /**
  * Checks Paxos within each cluster. A value is chosen when a majority of the cluster votes for it in one ballot. The

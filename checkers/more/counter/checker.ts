@@ -1,25 +1,25 @@
 import type { History } from '../../../src/history/history.js';
 import type { WorkloadOperation } from '../../../src/history/workload-log.js';
 import { sum } from '../../../src/support/numbers.js';
-import { pluralize } from '../../../src/support/pluralize.js';
-import { finalReadsOf } from '../../analysis/final-reads.js';
-import { nodeAt, runMilestonesOf } from '../../analysis/incarnations.js';
-import {
-  type FinalPhase,
-  findFinalPhase,
-  formatServingNode,
-  hasMarkedFinalRead,
-} from '../../analysis/workloads/final-phase.js';
-import { type WorkloadObject, workloadOf } from '../../analysis/workloads/objects.js';
-import { type Checker, type Findings, safetyRules } from '../../core/checker.js';
+import { pluralize } from '../../../src/support/text/pluralize.js';
+import { type Checker, type Findings, safetyRules } from '../../base/checker.js';
 import {
   createFindings,
   type Explanation,
   type FindingsBuilder,
   step,
   unsupportedFindings,
-} from '../../core/findings.js';
-import type { UncheckedCode } from '../../core/verdict.js';
+} from '../../base/findings.js';
+import type { UncheckedCode } from '../../base/verdict.js';
+import { nodeAt, runMilestonesOf } from '../../evidence/events/incarnations.js';
+import { finalReadsOf } from '../../evidence/replicas/final-reads.js';
+import {
+  type FinalPhase,
+  findFinalPhase,
+  formatServingNode,
+  hasMarkedFinalRead,
+} from '../../evidence/workloads/final-phase.js';
+import { type WorkloadObject, workloadOf } from '../../evidence/workloads/objects.js';
 import { type CounterRange, createReadBounds, isInRange } from './bounds.js';
 import { findReachableSums } from './final-values.js';
 

@@ -1,7 +1,7 @@
 import type { ConsensusSpec } from '../../../src/history/consensus-spec.js';
 import type { History } from '../../../src/history/history.js';
 import { getOrCreate } from '../../../src/support/collections.js';
-import { nodeAt } from '../../analysis/incarnations.js';
+import { nodeAt } from '../../evidence/events/incarnations.js';
 import {
   type ObservedBallot,
   type PaxosInstance,
@@ -9,7 +9,7 @@ import {
   parseBallot,
   parseInstances,
   parseVotedValue,
-} from '../../analysis/paxos-fields.js';
+} from '../../evidence/protocols/paxos-fields.js';
 
 /**
  * Tracks the delivery at which each node first received each ballot and value, or Infinity if it has not. A value arrives

@@ -1,8 +1,6 @@
 import type { ConsensusSpec } from '../../../src/history/consensus-spec.js';
 import type { History } from '../../../src/history/history.js';
-import { nodeAt } from '../../analysis/incarnations.js';
-import { parseBallot, parseInstances, parseVotedValue } from '../../analysis/paxos-fields.js';
-import { type Checker, type Findings, safetyRules } from '../../core/checker.js';
+import { type Checker, type Findings, safetyRules } from '../../base/checker.js';
 import {
   createFindings,
   type Explanation,
@@ -10,8 +8,10 @@ import {
   nameCause,
   step,
   unsupportedFindings,
-} from '../../core/findings.js';
-import { firstStateLoss } from '../../core/preconditions.js';
+} from '../../base/findings.js';
+import { nodeAt } from '../../evidence/events/incarnations.js';
+import { firstStateLoss } from '../../evidence/faults/preconditions.js';
+import { parseBallot, parseInstances, parseVotedValue } from '../../evidence/protocols/paxos-fields.js';
 import { createArrivals } from './arrivals.js';
 import { hasUnsyncedRename, type ObservedDisk, type ObservedDisks, observeDisks, relyOnWriteAfter } from './disks.js';
 import { createRecoveryCheck } from './recovery.js';

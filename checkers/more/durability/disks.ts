@@ -1,6 +1,6 @@
 import type { History } from '../../../src/history/history.js';
 import { getOrCreate } from '../../../src/support/collections.js';
-import { incarnationEndKindsOf, nodeAt } from '../../analysis/incarnations.js';
+import { incarnationEndKindsOf, nodeAt } from '../../evidence/events/incarnations.js';
 
 /**
  * Reconstructs from disk events which of a node's writes are durable. Events give the position and size of a write but

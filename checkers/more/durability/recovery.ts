@@ -1,11 +1,11 @@
 import { formatAccount } from '../../../src/history/account-names.js';
 import { getOrCreate } from '../../../src/support/collections.js';
-import { formatIncarnation, incarnationEndKindsOf, nodeAt } from '../../analysis/incarnations.js';
-import { excludeIfPeersReport, nodesOmittingEvent } from '../../analysis/omitted-events.js';
-import { type ReportedPosting, reportedPostingsOf } from '../../analysis/postings.js';
-import { hasMovedSince } from '../../analysis/transfer-groups.js';
-import { transferRequestsOf } from '../../analysis/transfer-requests.js';
-import { type Explanation, type FindingsBuilder, step } from '../../core/findings.js';
+import { type Explanation, type FindingsBuilder, step } from '../../base/findings.js';
+import { type ReportedPosting, reportedPostingsOf } from '../../evidence/bank/postings.js';
+import { hasMovedSince } from '../../evidence/bank/transfer-groups.js';
+import { transferRequestsOf } from '../../evidence/bank/transfer-requests.js';
+import { formatIncarnation, incarnationEndKindsOf, nodeAt } from '../../evidence/events/incarnations.js';
+import { excludeIfPeersReport, nodesOmittingEvent } from '../../evidence/events/omitted-events.js';
 import { hasCachedChanges, type ObservedDisks, WRITE_KINDS } from './disks.js';
 
 /** The latest balance change of each account. */

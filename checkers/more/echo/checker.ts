@@ -1,13 +1,13 @@
 import type { History } from '../../../src/history/history.js';
 import { createTokenTable } from '../../../src/history/transactions/tokens.js';
-import { truncateText } from '../../../src/support/format-text.js';
-import { rowsOfKind } from '../../analysis/event-index.js';
-import { nodeAt } from '../../analysis/incarnations.js';
-import { hasOccurred } from '../../analysis/observed-conditions.js';
-import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
-import { tokenOfJson } from '../../analysis/workloads/recorded.js';
-import { type Checker, type Findings, livenessRules, safetyRules } from '../../core/checker.js';
-import { createFindings, step, unsupportedFindings } from '../../core/findings.js';
+import { truncateText } from '../../../src/support/text/format-text.js';
+import { type Checker, type Findings, livenessRules, safetyRules } from '../../base/checker.js';
+import { createFindings, step, unsupportedFindings } from '../../base/findings.js';
+import { clientOperationsOf, ENDED_OK } from '../../evidence/calls/operations.js';
+import { rowsOfKind } from '../../evidence/events/event-index.js';
+import { nodeAt } from '../../evidence/events/incarnations.js';
+import { hasOccurred } from '../../evidence/faults/observed-conditions.js';
+import { tokenOfJson } from '../../evidence/workloads/recorded.js';
 
 /** Checks an echo server: `{"do":"echo","echo":X}` must return `{"echo":X}`. */
 export const echo: Checker = {

@@ -1,18 +1,14 @@
 import { formatAccount } from '../../../src/history/account-names.js';
 import type { History } from '../../../src/history/history.js';
 import { addIfAbsent, appendCompact, getOrCreate, groupByKey } from '../../../src/support/collections.js';
-import { pluralize } from '../../../src/support/pluralize.js';
-import { rowsOfKind, txAt } from '../../analysis/event-index.js';
-import { finalReadsOf } from '../../analysis/final-reads.js';
-import { formatIncarnation, isAlive, liveNodesOf, nodeAt, runMilestonesOf } from '../../analysis/incarnations.js';
-import { memberEvidenceOf } from '../../analysis/member-order.js';
-import { hasOccurred } from '../../analysis/observed-conditions.js';
-import { reportingNodes } from '../../analysis/omitted-events.js';
-import { clientOperationsOf } from '../../analysis/operations.js';
-import { ownershipTimelineOf } from '../../analysis/ownership.js';
-import { postingKeyOf, type ReportedPosting, reportedPostingsOf } from '../../analysis/postings.js';
-import { clientRepliesOf, clientResultsOf, isDefiniteErrorReply } from '../../analysis/replies.js';
-import { isInvolvedNode, mustApplyTransfer } from '../../analysis/transfer-groups.js';
+import { pluralize } from '../../../src/support/text/pluralize.js';
+import { type Checker, type Findings, livenessRules, safetyRules } from '../../base/checker.js';
+import { createFindings, type FindingsBuilder, step, unsupportedFindings, withCause } from '../../base/findings.js';
+import { explainLaggingReplica } from '../../diagnosis/lagging-replica.js';
+import { explainFollowerDuplicate, explainLogState } from '../../diagnosis/log-state.js';
+import { explainStuckTransaction } from '../../diagnosis/stuck-transaction.js';
+import { postingKeyOf, type ReportedPosting, reportedPostingsOf } from '../../evidence/bank/postings.js';
+import { isInvolvedNode, mustApplyTransfer } from '../../evidence/bank/transfer-groups.js';
 import {
   balanceChangeOf,
   formatTransfer,
@@ -21,13 +17,23 @@ import {
   rejectedAt,
   type TransferRequest,
   transferRequestsOf,
-} from '../../analysis/transfer-requests.js';
-import { type Checker, type Findings, livenessRules, safetyRules } from '../../core/checker.js';
-import { createFindings, type FindingsBuilder, step, unsupportedFindings, withCause } from '../../core/findings.js';
-import { whyNoFinalState } from '../../core/preconditions.js';
-import { explainLaggingReplica } from '../../diagnosis/lagging-replica.js';
-import { explainFollowerDuplicate, explainLogState } from '../../diagnosis/log-state.js';
-import { explainStuckTransaction } from '../../diagnosis/stuck-transaction.js';
+} from '../../evidence/bank/transfer-requests.js';
+import { clientOperationsOf } from '../../evidence/calls/operations.js';
+import { clientRepliesOf, clientResultsOf, isDefiniteErrorReply } from '../../evidence/calls/replies.js';
+import { rowsOfKind, txAt } from '../../evidence/events/event-index.js';
+import {
+  formatIncarnation,
+  isAlive,
+  liveNodesOf,
+  nodeAt,
+  runMilestonesOf,
+} from '../../evidence/events/incarnations.js';
+import { reportingNodes } from '../../evidence/events/omitted-events.js';
+import { hasOccurred } from '../../evidence/faults/observed-conditions.js';
+import { whyNoFinalState } from '../../evidence/faults/preconditions.js';
+import { memberEvidenceOf } from '../../evidence/members/member-order.js';
+import { finalReadsOf } from '../../evidence/replicas/final-reads.js';
+import { ownershipTimelineOf } from '../../evidence/replicas/ownership.js';
 import { checkAppliedByMembers } from './members.js';
 import { type AppliedByNode, checkOutcomeReplies } from './outcomes.js';
 

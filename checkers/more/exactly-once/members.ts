@@ -1,11 +1,11 @@
-import { runMilestonesOf } from '../../analysis/incarnations.js';
-import { warnStillActive } from '../../analysis/member-order.js';
-import { hasOccurred } from '../../analysis/observed-conditions.js';
-import { reportedPostingsOf } from '../../analysis/postings.js';
-import { isInvolvedNode } from '../../analysis/transfer-groups.js';
-import { formatTransferRequest, transferRequestsOf } from '../../analysis/transfer-requests.js';
-import { type FindingsBuilder, step } from '../../core/findings.js';
-import { whyNoFinalState } from '../../core/preconditions.js';
+import { type FindingsBuilder, step } from '../../base/findings.js';
+import { reportedPostingsOf } from '../../evidence/bank/postings.js';
+import { isInvolvedNode } from '../../evidence/bank/transfer-groups.js';
+import { formatTransferRequest, transferRequestsOf } from '../../evidence/bank/transfer-requests.js';
+import { runMilestonesOf } from '../../evidence/events/incarnations.js';
+import { hasOccurred } from '../../evidence/faults/observed-conditions.js';
+import { whyNoFinalState } from '../../evidence/faults/preconditions.js';
+import { warnStillActive } from '../../evidence/members/member-order.js';
 import type { AppliedByNode } from './outcomes.js';
 
 /**

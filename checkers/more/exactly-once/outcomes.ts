@@ -1,13 +1,13 @@
 import type { History } from '../../../src/history/history.js';
 import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
-import { finalReadsOf, type OutcomeReply } from '../../analysis/final-reads.js';
-import { formatIncarnation } from '../../analysis/incarnations.js';
-import { migrationRequestsOf } from '../../analysis/migration-requests.js';
-import { type ReportedPosting, reportedPostingsOf } from '../../analysis/postings.js';
-import { mustApplyTransfer } from '../../analysis/transfer-groups.js';
-import { type TransferRequest, transferRequestsOf } from '../../analysis/transfer-requests.js';
-import { type FindingsBuilder, step } from '../../core/findings.js';
-import type { ViolationStep } from '../../core/verdict.js';
+import { type FindingsBuilder, step } from '../../base/findings.js';
+import type { ViolationStep } from '../../base/verdict.js';
+import { type ReportedPosting, reportedPostingsOf } from '../../evidence/bank/postings.js';
+import { mustApplyTransfer } from '../../evidence/bank/transfer-groups.js';
+import { type TransferRequest, transferRequestsOf } from '../../evidence/bank/transfer-requests.js';
+import { formatIncarnation } from '../../evidence/events/incarnations.js';
+import { finalReadsOf, type OutcomeReply } from '../../evidence/replicas/final-reads.js';
+import { migrationRequestsOf } from '../../evidence/replicas/migration-requests.js';
 
 /**
  * For each node and transaction: the first event that reports applying it, the process of the latest such event, and

@@ -1,9 +1,6 @@
 import { blockHash, GENESIS_HASH, HASH_PROFILES, type LedgerBlock } from '../../../src/history/block-hash.js';
 import type { History } from '../../../src/history/history.js';
-import { formatIncarnation } from '../../analysis/incarnations.js';
-import { areReplicas } from '../../analysis/ownership.js';
-import { reportedBlocksOf } from '../../analysis/postings.js';
-import { type Checker, type Findings, safetyRules } from '../../core/checker.js';
+import { type Checker, type Findings, safetyRules } from '../../base/checker.js';
 import {
   createFindings,
   type Diagnosis,
@@ -11,8 +8,11 @@ import {
   nameCause,
   step,
   unsupportedFindings,
-} from '../../core/findings.js';
-import { whyNoFinalState } from '../../core/preconditions.js';
+} from '../../base/findings.js';
+import { reportedBlocksOf } from '../../evidence/bank/postings.js';
+import { formatIncarnation } from '../../evidence/events/incarnations.js';
+import { whyNoFinalState } from '../../evidence/faults/preconditions.js';
+import { areReplicas } from '../../evidence/replicas/ownership.js';
 
 /**
  * Checks each node's ledger on its own: every block matches its hash and links to the previous block, and no block is

@@ -3,10 +3,10 @@ import * as fc from 'fast-check';
 import type { EventLine } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
 import { historyFromEvents } from '../../../src/history/io/hand-written.js';
-import { withInvariantsCheck } from '../../core/run-checkers.js';
-import { rankOfRule } from '../../core/violation-order.js';
+import { rankOfRule } from '../../base/violation-order.js';
+import { findMisspelledInvariants, probeHitsOf } from '../../evidence/replicas/invariant-events.js';
+import { withInvariantsCheck } from '../../verdict/run-checkers.js';
 import { invariants } from './checker.js';
-import { findMisspelledInvariants, probeHitsOf } from './events.js';
 
 interface Reported {
   node: string;

@@ -2,11 +2,7 @@ import { ADAPTER_NAME } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { addIfAbsent } from '../../../src/support/collections.js';
-import { findHandledDelivery, possibleConsumptionOf } from '../../analysis/consumption.js';
-import { rowsOfKind } from '../../analysis/event-index.js';
-import { formatIncarnation, formatLife, nodeAt, runMilestonesOf } from '../../analysis/incarnations.js';
-import { memberEventsOf } from '../../analysis/member-events.js';
-import { type Checker, type Findings, livenessRules, safetyRules } from '../../core/checker.js';
+import { type Checker, type Findings, livenessRules, safetyRules } from '../../base/checker.js';
 import {
   createFindings,
   type Explanation,
@@ -16,13 +12,27 @@ import {
   failingStep,
   step,
   truncateMessage,
-} from '../../core/findings.js';
-import type { ViolationStep } from '../../core/verdict.js';
+} from '../../base/findings.js';
+import type { ViolationStep } from '../../base/verdict.js';
+import { findHandledDelivery, possibleConsumptionOf } from '../../evidence/events/consumption.js';
+import { rowsOfKind } from '../../evidence/events/event-index.js';
+import { formatIncarnation, formatLife, nodeAt, runMilestonesOf } from '../../evidence/events/incarnations.js';
+import { memberEventsOf } from '../../evidence/members/member-events.js';
+import {
+  type InvariantClaim as Claim,
+  type InvariantKind,
+  invariantClaimsOf,
+  isName,
+} from '../../evidence/replicas/invariant-events.js';
+import {
+  compareOrdered,
+  formatDifference,
+  formatReported,
+  isOrdered,
+} from '../../evidence/replicas/reported-values.js';
 import { createAgreementTracker, createSeriesTracker, seriesOf } from './conflicts.js';
 import { checkConvergence } from './convergence.js';
-import { type InvariantClaim as Claim, type InvariantKind, invariantClaimsOf, isName } from './events.js';
 import { createNameLimiter, nameOfInvariantKey } from './names.js';
-import { compareOrdered, formatDifference, formatReported, isOrdered } from './values.js';
 
 /**
  * Checks the invariants that nodes state in `agree`, `monotonic` and `assert` events. It knows nothing about the system.

@@ -1,6 +1,6 @@
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
-import type { InvariantClaim } from './events.js';
-import { compareOrdered, isOrdered } from './values.js';
+import type { InvariantClaim } from '../../evidence/replicas/invariant-events.js';
+import { compareOrdered, isOrdered } from '../../evidence/replicas/reported-values.js';
 
 /** Compares reports of invariants one at a time, for the checker and for a run that is still in progress. */
 

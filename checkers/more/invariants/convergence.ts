@@ -2,17 +2,22 @@ import type { Header } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
-import { rowsOfKind } from '../../analysis/event-index.js';
-import { runMilestonesOf } from '../../analysis/incarnations.js';
-import { countWipes } from '../../analysis/member-events.js';
-import { areReplicas } from '../../analysis/ownership.js';
-import { faultImpactOf } from '../../core/exercise/faults.js';
-import { type FindingsBuilder, failingStep, step } from '../../core/findings.js';
-import { findUntoleratedFault } from '../../core/preconditions.js';
+import { type FindingsBuilder, failingStep, step } from '../../base/findings.js';
 import { formatWait } from '../../diagnosis/gave-up.js';
-import { type InvariantClaim as Claim, invariantClaimsOf } from './events.js';
+import { rowsOfKind } from '../../evidence/events/event-index.js';
+import { runMilestonesOf } from '../../evidence/events/incarnations.js';
+import { faultImpactOf } from '../../evidence/faults/fault-impact.js';
+import { findUntoleratedFault } from '../../evidence/faults/preconditions.js';
+import { countWipes } from '../../evidence/members/member-events.js';
+import { type InvariantClaim as Claim, invariantClaimsOf } from '../../evidence/replicas/invariant-events.js';
+import { areReplicas } from '../../evidence/replicas/ownership.js';
+import {
+  compareOrdered,
+  formatDifference,
+  formatReported,
+  isOrdered,
+} from '../../evidence/replicas/reported-values.js';
 import { type createNameLimiter, nameOfInvariantKey } from './names.js';
-import { compareOrdered, formatDifference, formatReported, isOrdered } from './values.js';
 
 /** Whether every replica catches up. The run waits with the same functions with which the checker then decides. */
 

@@ -1,9 +1,9 @@
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { getOrCreate } from '../../../src/support/collections.js';
-import { findingIdOf, type NamedRule } from '../../core/finding-id.js';
-import { truncateMessage } from '../../core/findings.js';
-import { invariantClaimsOf, isName } from './events.js';
+import { findingIdOf, type NamedRule } from '../../base/finding-id.js';
+import { truncateMessage } from '../../base/findings.js';
+import { invariantClaimsOf, isName } from '../../evidence/replicas/invariant-events.js';
 
 /** Returns the name of the invariant that a key is an instance of: `leader/*` for `leader/7` and for `["leader", 7]`. */
 export function nameOfInvariantKey(key: unknown): string {

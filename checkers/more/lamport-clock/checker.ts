@@ -1,12 +1,12 @@
 import type { LamportClockSpec } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
-import { createBroadcastTracker, createClockFilter, formatNodeEvent } from '../../analysis/clocks.js';
-import { createConsumptionCursor } from '../../analysis/consumption.js';
-import { localEventMask } from '../../analysis/event-index.js';
-import { formatIncarnation } from '../../analysis/incarnations.js';
-import { countWipes } from '../../analysis/member-events.js';
-import { type Checker, type Findings, safetyRules } from '../../core/checker.js';
-import { createFindings, step, uncheckedFindings, unsupportedFindings } from '../../core/findings.js';
+import { type Checker, type Findings, safetyRules } from '../../base/checker.js';
+import { createFindings, step, uncheckedFindings, unsupportedFindings } from '../../base/findings.js';
+import { createBroadcastTracker, createClockFilter, formatNodeEvent } from '../../evidence/events/clocks.js';
+import { createConsumptionCursor } from '../../evidence/events/consumption.js';
+import { localEventMask } from '../../evidence/events/event-index.js';
+import { formatIncarnation } from '../../evidence/events/incarnations.js';
+import { countWipes } from '../../evidence/members/member-events.js';
 import {
   checkEarlyReceipts,
   createMemberExemptions,

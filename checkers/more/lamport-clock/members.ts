@@ -1,10 +1,10 @@
 import type { History } from '../../../src/history/history.js';
 import { createMemberNamer } from '../../../src/history/member-messages.js';
 import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
-import { rowsOfKind } from '../../analysis/event-index.js';
-import { memberEvidenceOf } from '../../analysis/member-order.js';
-import { type FindingsBuilder, step } from '../../core/findings.js';
-import { describeMisspelledReceiver, describeUnpaired } from '../../core/member-evidence.js';
+import { type FindingsBuilder, step } from '../../base/findings.js';
+import { rowsOfKind } from '../../evidence/events/event-index.js';
+import { memberEvidenceOf } from '../../evidence/members/member-order.js';
+import { describeMisspelledReceiver, describeUnpaired } from '../../verdict/member-evidence.js';
 
 /** What differs if the clocks are those of members. */
 

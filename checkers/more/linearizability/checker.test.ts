@@ -1,7 +1,7 @@
 import { historyFromEvents, minimalHeader } from '../../../src/history/io/hand-written.js';
 import { detectLogFormat, LOG_FORMATS } from '../../../src/history/logs/read-log.js';
 import { createLogSource } from '../../../src/history/logs/source.js';
-import { runChecker } from '../../core/run-checker.js';
+import { runChecker } from '../../verdict/run-checker.js';
 import { linearizability } from './checker.js';
 
 /**

@@ -1,21 +1,21 @@
 import { formatAccount } from '../../../src/history/account-names.js';
 import type { History } from '../../../src/history/history.js';
 import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
-import { finalReadsOf } from '../../analysis/final-reads.js';
-import { formatIncarnation, isAlive, runMilestonesOf } from '../../analysis/incarnations.js';
-import { nodesOmittingEvent, reportingNodes } from '../../analysis/omitted-events.js';
-import { type AccountAction, accountActionsOf } from '../../analysis/postings.js';
-import { transferRequestsOf } from '../../analysis/transfer-requests.js';
-import { type Checker, type Findings, livenessRules, safetyRules } from '../../core/checker.js';
-import { createFindings, type FindingsBuilder, step, unsupportedFindings, withCause } from '../../core/findings.js';
-import { whyNoFinalState, whyNoQuorum } from '../../core/preconditions.js';
+import { type Checker, type Findings, livenessRules, safetyRules } from '../../base/checker.js';
+import { createFindings, type FindingsBuilder, step, unsupportedFindings, withCause } from '../../base/findings.js';
 import { explainLaggingReplica } from '../../diagnosis/lagging-replica.js';
-import { explainUndecided } from '../atomic-commit/coordinator.js';
+import { type AccountAction, accountActionsOf } from '../../evidence/bank/postings.js';
+import { transferRequestsOf } from '../../evidence/bank/transfer-requests.js';
+import { formatIncarnation, isAlive, runMilestonesOf } from '../../evidence/events/incarnations.js';
+import { nodesOmittingEvent, reportingNodes } from '../../evidence/events/omitted-events.js';
+import { whyNoFinalState, whyNoQuorum } from '../../evidence/faults/preconditions.js';
 import {
   crossClusterTransactionsOf,
   firstCommitAction,
   undecidableTransactions,
-} from '../atomic-commit/two-phase-commit.js';
+} from '../../evidence/protocols/two-phase-commit.js';
+import { finalReadsOf } from '../../evidence/replicas/final-reads.js';
+import { explainUndecided } from '../atomic-commit/coordinator.js';
 
 /**
  * Checks two-phase locking on accounts. A locked account belongs to one transaction until that transaction is decided.

@@ -1,6 +1,6 @@
 import type { History } from '../../../src/history/history.js';
-import { type Checker, type Findings, safetyRules } from '../../core/checker.js';
-import { createFindings, unsupportedFindings } from '../../core/findings.js';
+import { type Checker, type Findings, safetyRules } from '../../base/checker.js';
+import { createFindings, unsupportedFindings } from '../../base/findings.js';
 import { checkCommittedOffsets } from './commits.js';
 import { checkLogContents } from './contents.js';
 import { checkFinalPolls } from './final-polls.js';

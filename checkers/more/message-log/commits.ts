@@ -1,5 +1,5 @@
 import { addIfAbsent } from '../../../src/support/collections.js';
-import type { FindingsBuilder } from '../../core/findings.js';
+import type { FindingsBuilder } from '../../base/findings.js';
 import { firstEntryAfter, formatLogMessage, logCallStep, type ObservedLog, observationStep } from './logs.js';
 import { type LogOffset, type LogOperations, maxLogOffset } from './operations.js';
 

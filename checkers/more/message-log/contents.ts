@@ -1,6 +1,6 @@
 import type { ValueToken } from '../../../src/history/transactions/tokens.js';
 import { addIfAbsent, getOrCreate, groupByKey } from '../../../src/support/collections.js';
-import type { FindingsBuilder } from '../../core/findings.js';
+import type { FindingsBuilder } from '../../base/findings.js';
 import {
   firstEntryFrom,
   formatLogMessage,

@@ -2,9 +2,9 @@ import { harnessOf } from '../../../src/history/event.js';
 import type { Header } from '../../../src/history/header.js';
 import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
 import { sum } from '../../../src/support/numbers.js';
-import { pluralize } from '../../../src/support/pluralize.js';
-import type { FindingsBuilder } from '../../core/findings.js';
-import { whyNoFinalState } from '../../core/preconditions.js';
+import { pluralize } from '../../../src/support/text/pluralize.js';
+import type { FindingsBuilder } from '../../base/findings.js';
+import { whyNoFinalState } from '../../evidence/faults/preconditions.js';
 import {
   firstEntryFrom,
   formatLogClient,

@@ -1,7 +1,7 @@
 import { formatToken, type TokenTable, type ValueToken } from '../../../src/history/transactions/tokens.js';
 import { getOrCreate } from '../../../src/support/collections.js';
-import { step } from '../../core/findings.js';
-import type { ViolationStep } from '../../core/verdict.js';
+import { step } from '../../base/findings.js';
+import type { ViolationStep } from '../../base/verdict.js';
 import type { LogCall, LogOffset, LogOperations } from './operations.js';
 
 /** One reply's statement that a log has a message at an offset. */

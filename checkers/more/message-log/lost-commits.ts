@@ -1,5 +1,5 @@
 import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
-import type { FindingsBuilder } from '../../core/findings.js';
+import type { FindingsBuilder } from '../../base/findings.js';
 import { logCallStep } from './logs.js';
 import type { LogCommit, LogOffset, LogOperations } from './operations.js';
 

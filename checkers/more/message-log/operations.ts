@@ -1,9 +1,9 @@
 import type { History } from '../../../src/history/history.js';
 import { createTokenTable, type TokenTable, type ValueToken } from '../../../src/history/transactions/tokens.js';
 import { isExactInteger } from '../../../src/support/exact-numbers.js';
-import { nodeAt } from '../../analysis/incarnations.js';
-import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../../analysis/operations.js';
-import { tokenOfJson } from '../../analysis/workloads/recorded.js';
+import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../../evidence/calls/operations.js';
+import { nodeAt } from '../../evidence/events/incarnations.js';
+import { tokenOfJson } from '../../evidence/workloads/recorded.js';
 
 /** An offset is a bigint only if it is beyond 2^53, so that equal offsets are identical. */
 export type LogOffset = number | bigint;

@@ -1,18 +1,18 @@
 import type { History } from '../../../src/history/history.js';
-import { isOpenBank } from '../../analysis/open-bank/calls.js';
-import { checkBankFreshness } from '../../analysis/open-bank/freshness.js';
+import { type Checker, type Findings, safetyRules } from '../../base/checker.js';
+import { step } from '../../base/findings.js';
+import { checkBankFreshness } from '../../engines/bank/freshness.js';
+import { checkStore, isStoreHistory } from '../../engines/stores/check.js';
 import {
   createSessionFindings,
   describeSessionWrite,
   formatSessionResult,
   sessionClientOf,
   sessionNodeOf,
-} from '../../analysis/sessions/findings.js';
-import { lastStepObserving, sessionAnalysisOf } from '../../analysis/sessions/log.js';
-import { followSessions } from '../../analysis/sessions/required-writes.js';
-import { checkStore, isStoreHistory } from '../../analysis/stores/check.js';
-import { type Checker, type Findings, safetyRules } from '../../core/checker.js';
-import { step } from '../../core/findings.js';
+} from '../../engines/versions/findings.js';
+import { followSessions } from '../../engines/versions/required-writes.js';
+import { isOpenBank } from '../../evidence/bank/calls.js';
+import { lastStepObserving, sessionAnalysisOf } from '../../evidence/versions/log.js';
 
 /**
  * Monotonic reads (Terry et al. 1994): once a session has observed a write, all its later reads must contain that

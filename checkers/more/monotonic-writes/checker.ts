@@ -1,7 +1,7 @@
-import { checkLedgerCausality, isLedgerOfBalances } from '../../analysis/open-bank/causality/check.js';
-import { checkSessionWriteOrder, ELSEWHERE_RULE, ORDER_RULE } from '../../analysis/sessions/write-order.js';
-import { checkStore, isStoreHistory } from '../../analysis/stores/check.js';
-import { type Checker, safetyRules } from '../../core/checker.js';
+import { type Checker, safetyRules } from '../../base/checker.js';
+import { checkLedgerCausality, isLedgerOfBalances } from '../../engines/bank/causality/check.js';
+import { checkStore, isStoreHistory } from '../../engines/stores/check.js';
+import { checkSessionWriteOrder, ELSEWHERE_RULE, ORDER_RULE } from '../../engines/versions/write-order.js';
 
 /**
  * Monotonic writes (Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", 1994): if one write

@@ -1,5 +1,5 @@
 import { historyFromEvents, minimalHeader } from '../../../src/history/io/hand-written.js';
-import { runChecker } from '../../core/run-checker.js';
+import { runChecker } from '../../verdict/run-checker.js';
 import { progress } from './checker.js';
 
 /** The adapter's error code, or 0 for a result. A request of the harness is a final read. Each takes four seconds. */

@@ -3,15 +3,15 @@ import { TIMED_OUT } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { groupByKey } from '../../../src/support/collections.js';
-import { addressedNodeOf } from '../../analysis/asked-members.js';
-import { faultLookupOf } from '../../analysis/fault-lookup.js';
-import { lastErrorsOf } from '../../analysis/last-errors.js';
-import { operationClassesOf } from '../../analysis/operation-classes.js';
-import { clientOperationsOf, ENDED_INFO } from '../../analysis/operations.js';
-import { MIN_RECOVERY_ATTEMPTS } from '../../analysis/thresholds.js';
-import { describeCalm, faultImpactOf } from '../../core/exercise/faults.js';
-import type { FindingsBuilder } from '../../core/findings.js';
+import type { FindingsBuilder } from '../../base/findings.js';
 import { formatWait } from '../../diagnosis/gave-up.js';
+import { MIN_RECOVERY_ATTEMPTS } from '../../evidence/availability/thresholds.js';
+import { lastErrorsOf } from '../../evidence/calls/last-errors.js';
+import { operationClassesOf } from '../../evidence/calls/operation-classes.js';
+import { clientOperationsOf, ENDED_INFO } from '../../evidence/calls/operations.js';
+import { describeCalm, faultImpactOf } from '../../evidence/faults/fault-impact.js';
+import { faultLookupOf } from '../../evidence/faults/fault-lookup.js';
+import { addressedNodeOf } from '../../evidence/members/asked-members.js';
 
 /**
  * An adapter replies with an error when its member does not, so such a reply shows no progress. It is no violation either,

@@ -1,10 +1,10 @@
 import type { History } from '../../../src/history/history.js';
 import { WHY_TIMEOUT } from '../../../src/history/recorded-why.js';
 import { firstAbove } from '../../../src/support/numbers.js';
-import { faultLookupOf } from '../../analysis/fault-lookup.js';
-import { clientOperationsOf, ENDED_INFO, ENDED_OK } from '../../analysis/operations.js';
-import { clientRepliesOf } from '../../analysis/replies.js';
-import { SLOW_REPLY_SHARE } from '../../analysis/thresholds.js';
+import { SLOW_REPLY_SHARE } from '../../evidence/availability/thresholds.js';
+import { clientOperationsOf, ENDED_INFO, ENDED_OK } from '../../evidence/calls/operations.js';
+import { clientRepliesOf } from '../../evidence/calls/replies.js';
+import { faultLookupOf } from '../../evidence/faults/fault-lookup.js';
 
 /**
  * Tells a long queue from a hang. A system with a backlog keeps answering requests that have waited long, and one that hangs answers

@@ -3,23 +3,29 @@ import type { History } from '../../../src/history/history.js';
 import { RAW_BODY_FIELD } from '../../../src/history/raw-requests.js';
 import { WHY_TIMEOUT } from '../../../src/history/recorded-why.js';
 import { traitsOf } from '../../../src/history/traits.js';
-import { rowsOfKind } from '../../analysis/event-index.js';
-import { faultLookupOf } from '../../analysis/fault-lookup.js';
-import { finalReadsOf } from '../../analysis/final-reads.js';
-import { formatIncarnation, runMilestonesOf } from '../../analysis/incarnations.js';
-import { listIgnoredByMembers } from '../../analysis/lost-requests.js';
-import { operationClassesOf } from '../../analysis/operation-classes.js';
-import { isExpected } from '../../analysis/operation-steps.js';
-import { clientOperationsOf, ENDED_INFO, findFlood, findGivenFailure, PENDING } from '../../analysis/operations.js';
-import { clientRepliesOf } from '../../analysis/replies.js';
-import { LONG_SILENCE } from '../../analysis/thresholds.js';
-import { type Checker, type Findings, livenessRules } from '../../core/checker.js';
-import { createFindings, endSentence, type FindingsBuilder, step, withCause } from '../../core/findings.js';
-import { findUntoleratedFault } from '../../core/preconditions.js';
-import type { UnknownReason } from '../../core/verdict.js';
+import { type Checker, type Findings, livenessRules } from '../../base/checker.js';
+import { createFindings, endSentence, type FindingsBuilder, step, withCause } from '../../base/findings.js';
+import type { UnknownReason } from '../../base/verdict.js';
 import { formatWait } from '../../diagnosis/gave-up.js';
-import { transactionNamedBy } from '../../diagnosis/paxos-trace.js';
 import { explainUnsettled, explainWaitingOperation } from '../../diagnosis/stuck-transaction.js';
+import { transactionNamedBy } from '../../engines/paxos/trace.js';
+import { listIgnoredByMembers } from '../../evidence/availability/lost-requests.js';
+import { LONG_SILENCE } from '../../evidence/availability/thresholds.js';
+import { operationClassesOf } from '../../evidence/calls/operation-classes.js';
+import { isExpected } from '../../evidence/calls/operation-steps.js';
+import {
+  clientOperationsOf,
+  ENDED_INFO,
+  findFlood,
+  findGivenFailure,
+  PENDING,
+} from '../../evidence/calls/operations.js';
+import { clientRepliesOf } from '../../evidence/calls/replies.js';
+import { rowsOfKind } from '../../evidence/events/event-index.js';
+import { formatIncarnation, runMilestonesOf } from '../../evidence/events/incarnations.js';
+import { faultLookupOf } from '../../evidence/faults/fault-lookup.js';
+import { findUntoleratedFault } from '../../evidence/faults/preconditions.js';
+import { finalReadsOf } from '../../evidence/replicas/final-reads.js';
 import { messageContractOf } from '../protocol/body-schema.js';
 import { checkAdapterErrors, checkSilentMembers, findAdapterErrorReplies } from './adapter-errors.js';
 import { type Backlog, findBacklog } from './backlog.js';

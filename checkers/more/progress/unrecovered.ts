@@ -1,18 +1,18 @@
 import { hasConflictStatus } from '../../../src/history/conflict-statuses.js';
 import { isDefiniteError, isUnavailableCode } from '../../../src/history/error-codes.js';
 import type { History } from '../../../src/history/history.js';
-import { pluralize } from '../../../src/support/pluralize.js';
-import { addressedNodeOf } from '../../analysis/asked-members.js';
-import { nodeAt } from '../../analysis/incarnations.js';
-import { lastErrorsOf } from '../../analysis/last-errors.js';
-import { operationClassesOf } from '../../analysis/operation-classes.js';
-import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
-import { type LastingOutage, lastingOutagesOf } from '../../analysis/recovery.js';
-import { describeStuckKeys, type StuckKey, stuckKeysOf } from '../../analysis/stuck-keys.js';
-import { describeCalm, faultImpactOf } from '../../core/exercise/faults.js';
-import { type FindingsBuilder, step } from '../../core/findings.js';
+import { pluralize } from '../../../src/support/text/pluralize.js';
+import { type FindingsBuilder, step } from '../../base/findings.js';
 import { formatErrorRow, quoteReply } from '../../diagnosis/error-rows.js';
 import { formatWait } from '../../diagnosis/gave-up.js';
+import { type LastingOutage, lastingOutagesOf } from '../../evidence/availability/recovery.js';
+import { describeStuckKeys, type StuckKey, stuckKeysOf } from '../../evidence/availability/stuck-keys.js';
+import { lastErrorsOf } from '../../evidence/calls/last-errors.js';
+import { operationClassesOf } from '../../evidence/calls/operation-classes.js';
+import { clientOperationsOf, ENDED_OK } from '../../evidence/calls/operations.js';
+import { nodeAt } from '../../evidence/events/incarnations.js';
+import { describeCalm, faultImpactOf } from '../../evidence/faults/fault-impact.js';
+import { addressedNodeOf } from '../../evidence/members/asked-members.js';
 
 /** Reports the outages that outlasted `limits.patience`. Without that limit, nothing says how long a recovery may take. */
 export function checkRecovery(findings: FindingsBuilder, needsEveryNode: boolean): void {

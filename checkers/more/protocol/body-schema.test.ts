@@ -1,5 +1,5 @@
 import { historyFromEvents, minimalHeader } from '../../../src/history/io/hand-written.js';
-import { createFindings } from '../../core/findings.js';
+import { createFindings } from '../../base/findings.js';
 import { findBodyProblem, messageContractOf } from './body-schema.js';
 import { summarizeExit, truncateNodeText } from './exit-summary.js';
 

@@ -5,9 +5,9 @@ import type { History } from '../../../src/history/history.js';
 import { type BodyShape, compileShape, matchesShape } from '../../../src/history/json/body-shape.js';
 import { mapJsonValues } from '../../../src/history/json/exact-json.js';
 import { traitsOf } from '../../../src/history/traits.js';
+import { createAjv, isCertainlyValid } from '../../../src/support/data/schema-fast-path.js';
 import { isExactNumber } from '../../../src/support/exact-numbers.js';
-import { createAjv, isCertainlyValid } from '../../../src/support/schema-fast-path.js';
-import type { AnnotatedSummary, FindingsBuilder } from '../../core/findings.js';
+import type { AnnotatedSummary, FindingsBuilder } from '../../base/findings.js';
 import { isRequestedAmount } from './request-terms.js';
 
 /** Messages that every system exchanges with the harness. A spec may override them. */

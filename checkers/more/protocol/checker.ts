@@ -1,11 +1,11 @@
 import type { History } from '../../../src/history/history.js';
 import { traitsOf } from '../../../src/history/traits.js';
-import { formatIncarnation, nodeAt } from '../../analysis/incarnations.js';
-import type { EvidenceDefect } from '../../analysis/missing-events.js';
-import { oncePerHistory } from '../../analysis/once-per-history.js';
-import { type Checker, type Findings, safetyRules } from '../../core/checker.js';
-import { endSentence, step } from '../../core/findings.js';
-import { isInvariantKind } from '../invariants/events.js';
+import { type Checker, type Findings, safetyRules } from '../../base/checker.js';
+import { endSentence, step } from '../../base/findings.js';
+import { oncePerHistory } from '../../base/once-per-history.js';
+import { formatIncarnation, nodeAt } from '../../evidence/events/incarnations.js';
+import type { EvidenceDefect } from '../../evidence/protocols/missing-events.js';
+import { isInvariantKind } from '../../evidence/replicas/invariant-events.js';
 import { findBodyProblem, hasShortList, isUnreadableBody, summarizeMalformed } from './body-schema.js';
 import { checkContradictoryReplies } from './contradictions.js';
 import { explainMisnamedField, explainMisnamedReply, listMisnamedEvents } from './misnamed.js';

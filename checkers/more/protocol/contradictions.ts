@@ -4,12 +4,12 @@ import type { History } from '../../../src/history/history.js';
 import { operationMeaningOf } from '../../../src/history/meaning.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
-import { isRefusedResult } from '../../analysis/classify-reply.js';
-import { rowsOfKind } from '../../analysis/event-index.js';
-import { formatIncarnation } from '../../analysis/incarnations.js';
-import { clientOperationsOf } from '../../analysis/operations.js';
-import { clientRepliesOf } from '../../analysis/replies.js';
-import { type FindingsBuilder, step } from '../../core/findings.js';
+import { type FindingsBuilder, step } from '../../base/findings.js';
+import { isRefusedResult } from '../../evidence/calls/classify-reply.js';
+import { clientOperationsOf } from '../../evidence/calls/operations.js';
+import { clientRepliesOf } from '../../evidence/calls/replies.js';
+import { rowsOfKind } from '../../evidence/events/event-index.js';
+import { formatIncarnation } from '../../evidence/events/incarnations.js';
 
 type Body = Record<string, unknown>;
 

@@ -1,4 +1,4 @@
-import { addSecrets, maskSecrets, resetSecrets } from '../../../src/support/redact.js';
+import { addSecrets, maskSecrets, resetSecrets } from '../../../src/support/secrets/redact.js';
 import { haveSameException, nameCrash } from './crash-name.js';
 
 const python = (source: string, exception: string) =>

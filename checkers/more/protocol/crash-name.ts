@@ -1,7 +1,7 @@
 import { readExitStatus, splitExitWhy } from '../../../src/history/recorded-why.js';
-import { dropDataWords } from '../../../src/support/data-words.js';
-import { matchesMasked } from '../../../src/support/redact.js';
-import { FATAL_LINE, readStackTraces } from '../../../src/support/stack-traces.js';
+import { matchesMasked } from '../../../src/support/secrets/redact.js';
+import { dropDataWords } from '../../../src/support/text/data-words.js';
+import { FATAL_LINE, readStackTraces } from '../../../src/support/text/stack-traces.js';
 import { ERROR_WORDS } from './exit-summary.js';
 
 /**

@@ -1,6 +1,6 @@
 import { splitExitWhy } from '../../../src/history/recorded-why.js';
-import { collapseRepeats, truncateText } from '../../../src/support/format-text.js';
-import { findFinalException, findRustPanic, GO_CAUSE, STACK_FRAME } from '../../../src/support/stack-traces.js';
+import { collapseRepeats, truncateText } from '../../../src/support/text/format-text.js';
+import { findFinalException, findRustPanic, GO_CAUSE, STACK_FRAME } from '../../../src/support/text/stack-traces.js';
 
 export const ERROR_WORDS = /error|exception|panic|fatal/i;
 

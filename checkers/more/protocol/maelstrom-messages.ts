@@ -1,10 +1,10 @@
 import { ASKED_MEMBER, HTTP_STATUS } from '../../../src/history/event.js';
 import type { MessageSpec } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
-import { rowsOfKind } from '../../analysis/event-index.js';
-import { nodeAt } from '../../analysis/incarnations.js';
-import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
-import type { FindingsBuilder } from '../../core/findings.js';
+import type { FindingsBuilder } from '../../base/findings.js';
+import { clientOperationsOf, ENDED_OK } from '../../evidence/calls/operations.js';
+import { rowsOfKind } from '../../evidence/events/event-index.js';
+import { nodeAt } from '../../evidence/events/incarnations.js';
 import { findBodyProblem } from './body-schema.js';
 import { truncateNodeText } from './exit-summary.js';
 

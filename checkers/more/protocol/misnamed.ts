@@ -6,10 +6,10 @@ import { isFieldMap, readFieldPath } from '../../../src/history/rename.js';
 import { listSectionNames } from '../../../src/history/section-names.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { getOrCreate } from '../../../src/support/collections.js';
-import { didYouMean } from '../../../src/support/did-you-mean.js';
-import { rowsOfKind } from '../../analysis/event-index.js';
-import { oncePerHistory } from '../../analysis/once-per-history.js';
-import { isInvariantKind } from '../invariants/events.js';
+import { didYouMean } from '../../../src/support/text/did-you-mean.js';
+import { oncePerHistory } from '../../base/once-per-history.js';
+import { rowsOfKind } from '../../evidence/events/event-index.js';
+import { isInvariantKind } from '../../evidence/replicas/invariant-events.js';
 
 /**
  * A system file names the fields, reply types and local events of the user's nodes. If a name from the file matches no

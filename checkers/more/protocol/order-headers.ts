@@ -1,8 +1,8 @@
 import { findLateSeen } from '../../../src/history/late-seen.js';
 import { getOrCreate } from '../../../src/support/collections.js';
-import { nodeAt } from '../../analysis/incarnations.js';
-import { oncePerHistory } from '../../analysis/once-per-history.js';
-import { step } from '../../core/findings.js';
+import { step } from '../../base/findings.js';
+import { oncePerHistory } from '../../base/once-per-history.js';
+import { nodeAt } from '../../evidence/events/incarnations.js';
 import { allEvidenceOf, type ProtocolState } from './state.js';
 
 const lateSeenOf = oncePerHistory(findLateSeen);

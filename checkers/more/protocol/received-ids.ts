@@ -1,7 +1,7 @@
 import type { History } from '../../../src/history/history.js';
-import { rowsOfKind } from '../../analysis/event-index.js';
-import { nodeAt } from '../../analysis/incarnations.js';
-import { oncePerHistory } from '../../analysis/once-per-history.js';
+import { oncePerHistory } from '../../base/once-per-history.js';
+import { rowsOfKind } from '../../evidence/events/event-index.js';
+import { nodeAt } from '../../evidence/events/incarnations.js';
 
 /**
  * Whether the sender of a reply had received the msg_id that it refers to. If several incarnations of the recipient have used

@@ -1,8 +1,8 @@
 import { findUnreportedReceives } from '../../../src/history/consumption.js';
 import { addIfAbsent } from '../../../src/support/collections.js';
-import { rowsOfKind } from '../../analysis/event-index.js';
-import { formatIncarnation, nodeAt } from '../../analysis/incarnations.js';
-import { type FindingsBuilder, step } from '../../core/findings.js';
+import { type FindingsBuilder, step } from '../../base/findings.js';
+import { rowsOfKind } from '../../evidence/events/event-index.js';
+import { formatIncarnation, nodeAt } from '../../evidence/events/incarnations.js';
 
 /**
  * Reports a node that replies to a message, or credits the money in it, without a `recv` event for it, although it emits

@@ -1,6 +1,6 @@
 import { isEnvelopeWhy, isOutputLineWhy } from '../../../src/history/recorded-why.js';
-import { nodeAt } from '../../analysis/incarnations.js';
-import { endSentence, type FindingsBuilder, step } from '../../core/findings.js';
+import { endSentence, type FindingsBuilder, step } from '../../base/findings.js';
+import { nodeAt } from '../../evidence/events/incarnations.js';
 
 /** Reports the defects that the relay found in publications. */
 

@@ -1,11 +1,11 @@
 import type { MessageSpec } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { inOwnWords } from '../../../src/history/meaning.js';
-import { rowsOfKind } from '../../analysis/event-index.js';
-import { formatIncarnation, nodeAt } from '../../analysis/incarnations.js';
-import { oncePerHistory } from '../../analysis/once-per-history.js';
-import { clientOperationsOf } from '../../analysis/operations.js';
-import { step } from '../../core/findings.js';
+import { step } from '../../base/findings.js';
+import { oncePerHistory } from '../../base/once-per-history.js';
+import { clientOperationsOf } from '../../evidence/calls/operations.js';
+import { rowsOfKind } from '../../evidence/events/event-index.js';
+import { formatIncarnation, nodeAt } from '../../evidence/events/incarnations.js';
 import { checkSeenCoversRequest } from './order-headers.js';
 import { hasReceivedMsgId } from './received-ids.js';
 import { noteDefect, type ProtocolState } from './state.js';

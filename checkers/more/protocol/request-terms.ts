@@ -1,13 +1,13 @@
 import { formatAccount } from '../../../src/history/account-names.js';
 import type { History } from '../../../src/history/history.js';
 import { appendCompact } from '../../../src/support/collections.js';
-import { rowsOfKind } from '../../analysis/event-index.js';
-import { oncePerHistory } from '../../analysis/once-per-history.js';
-import { clientOperationsOf } from '../../analysis/operations.js';
-import { reportedPostingsOf } from '../../analysis/postings.js';
-import { mismatchedRepliesOf } from '../../analysis/transaction-replies.js';
-import { balanceChangeOf, parseTransferTerms, type TransferTerms } from '../../analysis/transfer-requests.js';
-import { type FindingsBuilder, step } from '../../core/findings.js';
+import { type FindingsBuilder, step } from '../../base/findings.js';
+import { oncePerHistory } from '../../base/once-per-history.js';
+import { reportedPostingsOf } from '../../evidence/bank/postings.js';
+import { balanceChangeOf, parseTransferTerms, type TransferTerms } from '../../evidence/bank/transfer-requests.js';
+import { clientOperationsOf } from '../../evidence/calls/operations.js';
+import { mismatchedRepliesOf } from '../../evidence/calls/transaction-replies.js';
+import { rowsOfKind } from '../../evidence/events/event-index.js';
 import { truncateNodeText } from './exit-summary.js';
 
 type Body = Record<string, unknown>;

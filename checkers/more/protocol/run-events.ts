@@ -1,10 +1,10 @@
 import type { History } from '../../../src/history/history.js';
 import { traitsOf } from '../../../src/history/traits.js';
-import { rowsOfKind } from '../../analysis/event-index.js';
-import { formatIncarnation } from '../../analysis/incarnations.js';
-import { listUnansweredRawRequests } from '../../analysis/raw-requests.js';
-import type { FindingsBuilder } from '../../core/findings.js';
-import { endSentence, step } from '../../core/findings.js';
+import type { FindingsBuilder } from '../../base/findings.js';
+import { endSentence, step } from '../../base/findings.js';
+import { listUnansweredRawRequests } from '../../evidence/calls/raw-requests.js';
+import { rowsOfKind } from '../../evidence/events/event-index.js';
+import { formatIncarnation } from '../../evidence/events/incarnations.js';
 import { nameCrash } from './crash-name.js';
 import { describeExitCause, truncateNodeText } from './exit-summary.js';
 

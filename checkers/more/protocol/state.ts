@@ -1,10 +1,10 @@
 import { harnessOf, NODE_KINDS } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
 import { getOrCreate } from '../../../src/support/collections.js';
-import { rowsOfKind } from '../../analysis/event-index.js';
-import { nodeAt } from '../../analysis/incarnations.js';
-import type { EvidenceDefect } from '../../analysis/missing-events.js';
-import { createFindings, extendFindings } from '../../core/findings.js';
+import { createFindings, extendFindings } from '../../base/findings.js';
+import { rowsOfKind } from '../../evidence/events/event-index.js';
+import { nodeAt } from '../../evidence/events/incarnations.js';
+import type { EvidenceDefect } from '../../evidence/protocols/missing-events.js';
 import { messageContractOf } from './body-schema.js';
 import { createClientMessageCheck } from './maelstrom-messages.js';
 

@@ -1,5 +1,5 @@
 import { historyFromEvents, minimalHeader } from '../../../src/history/io/hand-written.js';
-import { runChecker } from '../../core/run-checker.js';
+import { runChecker } from '../../verdict/run-checker.js';
 import { recency } from './checker.js';
 
 test.each([

@@ -1,15 +1,15 @@
 import type { RecencySpec } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { getOrCreate } from '../../../src/support/collections.js';
-import { isOpenBank } from '../../analysis/open-bank/calls.js';
-import { checkBankFreshness } from '../../analysis/open-bank/freshness.js';
-import { clientOperationsOf } from '../../analysis/operations.js';
-import { formatSessionResult, sessionClientOf, sessionNodeOf } from '../../analysis/sessions/findings.js';
-import { type SessionAnalysis, sessionAnalysisOf } from '../../analysis/sessions/log.js';
-import type { SessionStep } from '../../analysis/sessions/steps.js';
-import { type Checker, type Findings, safetyRules } from '../../core/checker.js';
-import { createFindings, type FindingsBuilder, step, unsupportedFindings, withCause } from '../../core/findings.js';
-import { explainStaleRead } from '../../diagnosis/stale-read.js';
+import { type Checker, type Findings, safetyRules } from '../../base/checker.js';
+import { createFindings, type FindingsBuilder, step, unsupportedFindings, withCause } from '../../base/findings.js';
+import { checkBankFreshness } from '../../engines/bank/freshness.js';
+import { explainStaleRead } from '../../engines/paxos/explain-stale-read.js';
+import { formatSessionResult, sessionClientOf, sessionNodeOf } from '../../engines/versions/findings.js';
+import { isOpenBank } from '../../evidence/bank/calls.js';
+import { clientOperationsOf } from '../../evidence/calls/operations.js';
+import { type SessionAnalysis, sessionAnalysisOf } from '../../evidence/versions/log.js';
+import type { SessionStep } from '../../evidence/versions/steps.js';
 
 /**
  * Checks reads that guarantee how recent their result is, by comparing account versions. A linearizable read must not

@@ -2,24 +2,29 @@ import { formatAccount } from '../../../src/history/account-names.js';
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
-import { pluralize } from '../../../src/support/pluralize.js';
-import { askedNodeOf, findBrokerChoice, UNKNOWN_MEMBER } from '../../analysis/asked-members.js';
-import { finalDisagreementsOf } from '../../analysis/final-disagreements.js';
-import { type FinalDump, finalReadsOf, hasEndedUnsettled } from '../../analysis/final-reads.js';
-import { describeFinalWait } from '../../analysis/final-wait.js';
-import { formatIncarnation, liveNodesOf, nodeAt, runMilestonesOf } from '../../analysis/incarnations.js';
-import { isOpenBank, openBankOf, type ReadCall } from '../../analysis/open-bank/calls.js';
-import { callStep } from '../../analysis/open-bank/format.js';
-import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
-import { ownershipTimelineOf } from '../../analysis/ownership.js';
-import { postingKeyOf, type ReportedPosting, reportedBlocksOf, reportedPostingsOf } from '../../analysis/postings.js';
-import { formatTransferRequest, transferRequestsOf } from '../../analysis/transfer-requests.js';
-import { unchangedStateOf } from '../../analysis/unchanged-state.js';
-import { findWriteNotIn, parseWriteSet, writeSetContains, writeStreamsOf } from '../../analysis/write-set.js';
-import { type Checker, type Findings, livenessRules, safetyRules } from '../../core/checker.js';
-import { faultImpactOf } from '../../core/exercise/faults.js';
-import { createFindings, type FindingsBuilder, step, unsupportedFindings } from '../../core/findings.js';
-import { whyNoFinalState } from '../../core/preconditions.js';
+import { pluralize } from '../../../src/support/text/pluralize.js';
+import { type Checker, type Findings, livenessRules, safetyRules } from '../../base/checker.js';
+import { createFindings, type FindingsBuilder, step, unsupportedFindings } from '../../base/findings.js';
+import { describeFinalWait } from '../../diagnosis/final-wait.js';
+import { isOpenBank, openBankOf, type ReadCall } from '../../evidence/bank/calls.js';
+import { callStep } from '../../evidence/bank/format.js';
+import {
+  postingKeyOf,
+  type ReportedPosting,
+  reportedBlocksOf,
+  reportedPostingsOf,
+} from '../../evidence/bank/postings.js';
+import { formatTransferRequest, transferRequestsOf } from '../../evidence/bank/transfer-requests.js';
+import { clientOperationsOf, ENDED_OK } from '../../evidence/calls/operations.js';
+import { formatIncarnation, liveNodesOf, nodeAt, runMilestonesOf } from '../../evidence/events/incarnations.js';
+import { faultImpactOf } from '../../evidence/faults/fault-impact.js';
+import { whyNoFinalState } from '../../evidence/faults/preconditions.js';
+import { askedNodeOf, findBrokerChoice, UNKNOWN_MEMBER } from '../../evidence/members/asked-members.js';
+import { finalDisagreementsOf } from '../../evidence/replicas/final-disagreements.js';
+import { type FinalDump, finalReadsOf, hasEndedUnsettled } from '../../evidence/replicas/final-reads.js';
+import { ownershipTimelineOf } from '../../evidence/replicas/ownership.js';
+import { unchangedStateOf } from '../../evidence/replicas/unchanged-state.js';
+import { findWriteNotIn, parseWriteSet, writeSetContains, writeStreamsOf } from '../../evidence/versions/write-set.js';
 
 /**
  * Checks that replicas agree. At any time, one ledger is a prefix of the other. Once the system has settled, nodes that

@@ -1,11 +1,11 @@
 import type { History } from '../../../src/history/history.js';
 import { addIfAbsent } from '../../../src/support/collections.js';
-import { observedBalancesOf } from '../../analysis/observed-balances.js';
-import { oncePerHistory } from '../../analysis/once-per-history.js';
-import { ownershipTimelineOf } from '../../analysis/ownership.js';
-import { type AccountAction, accountActionsOf, reportedPostingsOf } from '../../analysis/postings.js';
-import { transferRequestsOf } from '../../analysis/transfer-requests.js';
-import { migrationsByAccountOf } from './migrations.js';
+import { oncePerHistory } from '../../base/once-per-history.js';
+import { observedBalancesOf } from '../../evidence/bank/observed-balances.js';
+import { type AccountAction, accountActionsOf, reportedPostingsOf } from '../../evidence/bank/postings.js';
+import { transferRequestsOf } from '../../evidence/bank/transfer-requests.js';
+import { migrationsByAccountOf } from '../../evidence/protocols/migrations.js';
+import { ownershipTimelineOf } from '../../evidence/replicas/ownership.js';
 
 /** A lock on an account or a change to it. `version`, `balance` and `change` are NaN for a lock. */
 export interface AccountChange extends AccountAction {

@@ -1,9 +1,9 @@
 import type { History } from '../../../src/history/history.js';
-import { type Checker, type Findings, livenessRules, safetyRules } from '../../core/checker.js';
-import { createFindings, unsupportedFindings } from '../../core/findings.js';
+import { type Checker, type Findings, livenessRules, safetyRules } from '../../base/checker.js';
+import { createFindings, unsupportedFindings } from '../../base/findings.js';
+import { hasMigrationFailed, hasTakenEffect, observedMigrationsOf } from '../../evidence/protocols/migrations.js';
 import { checkFinalOwners } from './final-owners.js';
 import { checkLeftovers } from './leftovers.js';
-import { hasMigrationFailed, hasTakenEffect, observedMigrationsOf } from './migrations.js';
 import { checkMigrationOutcome, checkMovesRequested, checkSourcesOwned } from './outcomes.js';
 import { checkMovedState } from './state.js';
 import { checkFrozenAccounts, checkWritesByOwner } from './writes.js';

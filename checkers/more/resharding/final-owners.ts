@@ -1,21 +1,21 @@
 import { formatAccount } from '../../../src/history/account-names.js';
 import type { History } from '../../../src/history/history.js';
 import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
-import { type FinalDump, finalReadsOf } from '../../analysis/final-reads.js';
-import { runMilestonesOf } from '../../analysis/incarnations.js';
-import { formatMigration } from '../../analysis/migration-requests.js';
-import { ownershipTimelineOf } from '../../analysis/ownership.js';
-import { untrackedAccountsOf } from '../../analysis/unreported-moves.js';
-import { type FindingsBuilder, step } from '../../core/findings.js';
-import { whyNoFinalState, whyNoQuorum } from '../../core/preconditions.js';
-import type { ViolationStep } from '../../core/verdict.js';
+import { type FindingsBuilder, step } from '../../base/findings.js';
+import type { ViolationStep } from '../../base/verdict.js';
+import { runMilestonesOf } from '../../evidence/events/incarnations.js';
+import { whyNoFinalState, whyNoQuorum } from '../../evidence/faults/preconditions.js';
 import {
   failureOf,
   hasMigrationFailed,
   migrationStep,
   migrationsByAccountOf,
   type ObservedMigration,
-} from './migrations.js';
+} from '../../evidence/protocols/migrations.js';
+import { type FinalDump, finalReadsOf } from '../../evidence/replicas/final-reads.js';
+import { formatMigration } from '../../evidence/replicas/migration-requests.js';
+import { ownershipTimelineOf } from '../../evidence/replicas/ownership.js';
+import { untrackedAccountsOf } from '../../evidence/replicas/unreported-moves.js';
 
 const RULES = ['single-owner', 'lost', 'rollback'];
 

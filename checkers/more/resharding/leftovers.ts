@@ -1,10 +1,9 @@
 import { formatAccount } from '../../../src/history/account-names.js';
 import { groupByKey } from '../../../src/support/collections.js';
-import { formatIncarnation, isAlive, lastRestoresOf, runMilestonesOf } from '../../analysis/incarnations.js';
-import { formatMigration } from '../../analysis/migration-requests.js';
-import { type FindingsBuilder, step, withCause } from '../../core/findings.js';
-import { whyNoFinalState, whyNoQuorum } from '../../core/preconditions.js';
+import { type FindingsBuilder, step, withCause } from '../../base/findings.js';
 import { explainStuckTransaction } from '../../diagnosis/stuck-transaction.js';
+import { formatIncarnation, isAlive, lastRestoresOf, runMilestonesOf } from '../../evidence/events/incarnations.js';
+import { whyNoFinalState, whyNoQuorum } from '../../evidence/faults/preconditions.js';
 import {
   hasMigrationFailed,
   hasTakenEffect,
@@ -14,7 +13,8 @@ import {
   type ObservedMigration,
   observedMigrationsOf,
   possibleEndsOf,
-} from './migrations.js';
+} from '../../evidence/protocols/migrations.js';
+import { formatMigration } from '../../evidence/replicas/migration-requests.js';
 
 const isEnd = ({ kind }: MigrationEvent) => kind === 'move' || kind === 'rollback';
 

@@ -1,18 +1,18 @@
 import { formatAccount } from '../../../src/history/account-names.js';
 import { addIfAbsent } from '../../../src/support/collections.js';
-import { runMilestonesOf } from '../../analysis/incarnations.js';
-import { formatMigration } from '../../analysis/migration-requests.js';
-import { ownershipTimelineOf } from '../../analysis/ownership.js';
-import { untrackedAccountsOf } from '../../analysis/unreported-moves.js';
-import { type FindingsBuilder, step } from '../../core/findings.js';
-import { whyNoFinalState, whyNoQuorum } from '../../core/preconditions.js';
+import { type FindingsBuilder, step } from '../../base/findings.js';
+import { runMilestonesOf } from '../../evidence/events/incarnations.js';
+import { whyNoFinalState, whyNoQuorum } from '../../evidence/faults/preconditions.js';
 import {
   type MigrationEvent,
   migrationStep,
   type ObservedMigration,
   observedMigrationsOf,
   reportsStep,
-} from './migrations.js';
+} from '../../evidence/protocols/migrations.js';
+import { formatMigration } from '../../evidence/replicas/migration-requests.js';
+import { ownershipTimelineOf } from '../../evidence/replicas/ownership.js';
+import { untrackedAccountsOf } from '../../evidence/replicas/unreported-moves.js';
 
 /** Every move must be part of a migration that a client had requested, and take place in one of its two clusters. */
 export function checkMovesRequested({ history, reportedKeys, violation }: FindingsBuilder): void {

@@ -2,16 +2,16 @@ import { formatAccount } from '../../../src/history/account-names.js';
 import type { History } from '../../../src/history/history.js';
 import { groupByKey } from '../../../src/support/collections.js';
 import { firstAbove } from '../../../src/support/numbers.js';
-import { finalReadsOf } from '../../analysis/final-reads.js';
-import { runMilestonesOf } from '../../analysis/incarnations.js';
-import { formatMigration } from '../../analysis/migration-requests.js';
-import { oncePerHistory } from '../../analysis/once-per-history.js';
-import { ownershipTimelineOf } from '../../analysis/ownership.js';
-import { untrackedAccountsOf } from '../../analysis/unreported-moves.js';
-import { type FindingsBuilder, step } from '../../core/findings.js';
-import { whyNoFinalState, whyNoQuorum } from '../../core/preconditions.js';
+import { type FindingsBuilder, step } from '../../base/findings.js';
+import { oncePerHistory } from '../../base/once-per-history.js';
+import { runMilestonesOf } from '../../evidence/events/incarnations.js';
+import { whyNoFinalState, whyNoQuorum } from '../../evidence/faults/preconditions.js';
+import { type MigrationEvent, type ObservedMigration, reportsStep } from '../../evidence/protocols/migrations.js';
+import { finalReadsOf } from '../../evidence/replicas/final-reads.js';
+import { formatMigration } from '../../evidence/replicas/migration-requests.js';
+import { ownershipTimelineOf } from '../../evidence/replicas/ownership.js';
+import { untrackedAccountsOf } from '../../evidence/replicas/unreported-moves.js';
 import { firstChangesOf, reportsChanges } from './changes.js';
-import { type MigrationEvent, type ObservedMigration, reportsStep } from './migrations.js';
 
 /** An account's version and balance, as one event shows them. */
 interface AccountState {

@@ -2,12 +2,8 @@ import { formatAccount } from '../../../src/history/account-names.js';
 import type { History } from '../../../src/history/history.js';
 import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
 import { firstAbove } from '../../../src/support/numbers.js';
-import { formatMigration } from '../../analysis/migration-requests.js';
-import { ownershipTimelineOf } from '../../analysis/ownership.js';
-import { untrackedAccountsOf } from '../../analysis/unreported-moves.js';
-import { type FindingsBuilder, step } from '../../core/findings.js';
-import type { ViolationStep } from '../../core/verdict.js';
-import { type AccountChange, firstChangesOf, reportsChanges } from './changes.js';
+import { type FindingsBuilder, step } from '../../base/findings.js';
+import type { ViolationStep } from '../../base/verdict.js';
 import {
   failureOf,
   hasTakenEffect,
@@ -18,7 +14,11 @@ import {
   observedMigrationsOf,
   possibleEndsOf,
   reportsStep,
-} from './migrations.js';
+} from '../../evidence/protocols/migrations.js';
+import { formatMigration } from '../../evidence/replicas/migration-requests.js';
+import { ownershipTimelineOf } from '../../evidence/replicas/ownership.js';
+import { untrackedAccountsOf } from '../../evidence/replicas/unreported-moves.js';
+import { type AccountChange, firstChangesOf, reportsChanges } from './changes.js';
 
 /**
  * A migration moves accounts from a source cluster to a target. The source freezes each account, the target stages a copy

@@ -1,19 +1,24 @@
 import type { History } from '../../../src/history/history.js';
 import type { WorkloadOperation } from '../../../src/history/workload-log.js';
-import { pluralize } from '../../../src/support/pluralize.js';
-import { nodeAt } from '../../analysis/incarnations.js';
-import { findFinalPhase, formatServingNode } from '../../analysis/workloads/final-phase.js';
-import { formatWorkloadValue, type WorkloadObject, workloadOf } from '../../analysis/workloads/objects.js';
-import { type Checker, type Findings, safetyRules } from '../../core/checker.js';
+import { pluralize } from '../../../src/support/text/pluralize.js';
+import { type Checker, type Findings, safetyRules } from '../../base/checker.js';
 import {
   createFindings,
   type Explanation,
   type FindingsBuilder,
   step,
   unsupportedFindings,
-} from '../../core/findings.js';
+} from '../../base/findings.js';
+import { nodeAt } from '../../evidence/events/incarnations.js';
+import { findFinalPhase, formatServingNode } from '../../evidence/workloads/final-phase.js';
+import { formatWorkloadValue, type WorkloadObject, workloadOf } from '../../evidence/workloads/objects.js';
+import {
+  type ElementIndex,
+  findMissingElements,
+  indexElements,
+  type MissingElements,
+} from '../../evidence/workloads/set-elements.js';
 import { checkReadContents } from './contents.js';
-import { type ElementIndex, findMissingElements, indexElements, type MissingElements } from './elements.js';
 
 /**
  * Checks grow-only sets and broadcasts, element by element. It covers Jepsen's `set` and `set-full`, with one

@@ -1,8 +1,8 @@
 import type { WorkloadOperation } from '../../../src/history/workload-log.js';
-import { nodeAt } from '../../analysis/incarnations.js';
-import { formatWorkloadValue, type WorkloadObject } from '../../analysis/workloads/objects.js';
-import { type FindingsBuilder, step } from '../../core/findings.js';
-import { type ElementIndex, type SetElement, wasAddedBefore } from './elements.js';
+import { type FindingsBuilder, step } from '../../base/findings.js';
+import { nodeAt } from '../../evidence/events/incarnations.js';
+import { formatWorkloadValue, type WorkloadObject } from '../../evidence/workloads/objects.js';
+import { type ElementIndex, type SetElement, wasAddedBefore } from '../../evidence/workloads/set-elements.js';
 
 /** Reports elements that a read must not contain, however stale it is. Each element is reported once. */
 export function checkReadContents(

@@ -3,15 +3,15 @@ import type { History } from '../../../src/history/history.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
 import { getOrCreate } from '../../../src/support/collections.js';
-import { pluralize } from '../../../src/support/pluralize.js';
-import { faultLookupOf } from '../../analysis/fault-lookup.js';
-import { nodeAt, runMilestonesOf } from '../../analysis/incarnations.js';
-import { DECLINED, operationEffectsOf } from '../../analysis/operation-effects.js';
-import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../../analysis/operations.js';
-import { lastRepliesOf } from '../../analysis/replies.js';
-import { type Checker, type Findings, livenessRules } from '../../core/checker.js';
-import { faultImpactOf } from '../../core/exercise/faults.js';
-import { createFindings, step } from '../../core/findings.js';
+import { pluralize } from '../../../src/support/text/pluralize.js';
+import { type Checker, type Findings, livenessRules } from '../../base/checker.js';
+import { createFindings, step } from '../../base/findings.js';
+import { DECLINED, operationEffectsOf } from '../../evidence/calls/operation-effects.js';
+import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../../evidence/calls/operations.js';
+import { lastRepliesOf } from '../../evidence/calls/replies.js';
+import { nodeAt, runMilestonesOf } from '../../evidence/events/incarnations.js';
+import { faultImpactOf } from '../../evidence/faults/fault-impact.js';
+import { faultLookupOf } from '../../evidence/faults/fault-lookup.js';
 
 /** Jepsen's `stats` checker. Without it, a node that rejects every write would be trivially consistent. */
 export const stats: Checker = {

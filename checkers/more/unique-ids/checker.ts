@@ -1,10 +1,10 @@
 import type { History } from '../../../src/history/history.js';
 import type { ValueToken } from '../../../src/history/transactions/tokens.js';
 import type { WorkloadOperation } from '../../../src/history/workload-log.js';
-import { nodeAt } from '../../analysis/incarnations.js';
-import { formatWorkloadValue, workloadOf } from '../../analysis/workloads/objects.js';
-import { type Checker, type Findings, safetyRules } from '../../core/checker.js';
-import { createFindings, step, unsupportedFindings } from '../../core/findings.js';
+import { type Checker, type Findings, safetyRules } from '../../base/checker.js';
+import { createFindings, step, unsupportedFindings } from '../../base/findings.js';
+import { nodeAt } from '../../evidence/events/incarnations.js';
+import { formatWorkloadValue, workloadOf } from '../../evidence/workloads/objects.js';
 
 /** Checks an ID generator. Generators with different keys may issue the same ID. */
 export const uniqueIds: Checker = {

@@ -2,15 +2,15 @@ import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { createFieldScanner } from '../../../src/history/json/field-scanner.js';
 import { createVectorStore } from '../../../src/history/vector-store.js';
-import { createBroadcastTracker, createClockFilter, formatNodeEvent } from '../../analysis/clocks.js';
-import { consumptionOf, createConsumptionCursor } from '../../analysis/consumption.js';
-import { createCountReader } from '../../analysis/count-reader.js';
-import { rowsOfKind } from '../../analysis/event-index.js';
-import { formatIncarnation, nodeAt } from '../../analysis/incarnations.js';
-import { describeLateSend, isPrintedSend, memberEvidenceOf } from '../../analysis/member-order.js';
-import { type Checker, type Findings, safetyRules } from '../../core/checker.js';
-import { createFindings, step, uncheckedFindings } from '../../core/findings.js';
-import { firstUntoleratedCrash, formatUntoleratedCrash } from '../../core/preconditions.js';
+import { type Checker, type Findings, safetyRules } from '../../base/checker.js';
+import { createFindings, step, uncheckedFindings } from '../../base/findings.js';
+import { createBroadcastTracker, createClockFilter, formatNodeEvent } from '../../evidence/events/clocks.js';
+import { consumptionOf, createConsumptionCursor } from '../../evidence/events/consumption.js';
+import { createCountReader } from '../../evidence/events/count-reader.js';
+import { rowsOfKind } from '../../evidence/events/event-index.js';
+import { formatIncarnation, nodeAt } from '../../evidence/events/incarnations.js';
+import { firstUntoleratedCrash, formatUntoleratedCrash } from '../../evidence/faults/preconditions.js';
+import { describeLateSend, isPrintedSend, memberEvidenceOf } from '../../evidence/members/member-order.js';
 
 /**
  * Checks vector clocks (Fidge 1988, Mattern 1989): V(e) < V(f) if and only if e happens before f. A "claim" is a message

@@ -1,6 +1,6 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { GoRunCommand } from '../../../src/support/go-command.js';
+import type { GoRunCommand } from '../../../src/support/processes/go-command.js';
 import { describeSources, type GoPackage, isOwnPackage, listPackages } from './packages.js';
 import { SOURCES_SECTION } from './sources.js';
 import {

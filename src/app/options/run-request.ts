@@ -1,6 +1,6 @@
-import type { Checker } from '../../../checkers/core/checker.js';
+import type { Checker } from '../../../checkers/base/checker.js';
 import type { CheckOverrides } from '../../run/check-run.js';
-import { redactUrls } from '../../support/redact.js';
+import { redactUrls } from '../../support/secrets/redact.js';
 import { loadCheckers } from '../checker-files.js';
 import {
   flagOfOption,

@@ -1,5 +1,5 @@
-import { concludeObligations } from '../../../checkers/core/obligations/conclude.js';
-import { decide, type Obligation } from '../../../checkers/core/obligations/obligation.js';
+import { decide, type Obligation } from '../../../checkers/base/obligation.js';
+import { concludeObligations } from '../../../checkers/verdict/obligations/conclude.js';
 import type { Report } from '../../report/report.js';
 
 /** Returns a report with other obligations, and the result that follows from them. */

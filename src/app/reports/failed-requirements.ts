@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { FailedRequirement } from '../../report/html/requirement-list.js';
 import type { RequirementResult } from '../../report/requirements.js';
 import { getOrCreate } from '../../support/collections.js';
-import { listMarkdownSpans, type MarkdownSpan } from '../../support/markdown-spans.js';
+import { listMarkdownSpans, type MarkdownSpan } from '../../support/text/markdown-spans.js';
 
 /** Returns the requirements that are broken or suspected, each with its paragraph of the specification. */
 export function readFailedRequirements(results: readonly RequirementResult[]): FailedRequirement[] {

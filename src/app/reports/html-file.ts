@@ -15,9 +15,9 @@ import { renderRequirementSections } from '../../report/html/requirement-list.js
 import type { NodeLog } from '../../report/node-log.js';
 import type { Report } from '../../report/report.js';
 import type { RequirementResult } from '../../report/requirements.js';
+import { isStream } from '../../support/files/replace-file.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
-import { pluralize } from '../../support/pluralize.js';
-import { isStream } from '../../support/replace-file.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import { readFailedRequirements } from './failed-requirements.js';
 import { readNodeLogs, readTraffic } from './node-logs.js';
 import { writeOutputFile } from './output-paths.js';

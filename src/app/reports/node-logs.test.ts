@@ -6,7 +6,7 @@ import { sampleHistory } from '../../../test/support/report/sample-history.js';
 import { createOutputFile } from '../../hosts/process/output-file.js';
 import { createStampedLog } from '../../hosts/sim/stamped-log.js';
 import { placeLogs } from '../../report/html/place-logs.js';
-import { addSecretVariables } from '../../support/redact.js';
+import { addSecretVariables } from '../../support/secrets/redact.js';
 import { readNodeLogs } from './node-logs.js';
 
 let folder: string;

@@ -1,6 +1,6 @@
 import { closeSync, existsSync, openSync, readFileSync, readSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
-import { isStream } from '../../support/replace-file.js';
+import { isStream } from '../../support/files/replace-file.js';
 import { UsageError } from '../usage-error.js';
 import { ensureFileWritable, writeOutputFile } from './output-paths.js';
 

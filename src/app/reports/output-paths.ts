@@ -1,6 +1,6 @@
 import { accessSync, closeSync, constants, openSync, realpathSync, rmdirSync, statSync, unlinkSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { replaceFile } from '../../support/replace-file.js';
+import { replaceFile } from '../../support/files/replace-file.js';
 import { UsageError } from '../usage-error.js';
 import { describeWriteFailure } from '../write-errors.js';
 import { makeDirectories } from './make-directories.js';

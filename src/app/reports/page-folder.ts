@@ -1,7 +1,7 @@
 import { lstatSync, readdirSync, rmdirSync, unlinkSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { linkToOverview, rowIdOfPage } from '../../report/html/overview-page.js';
-import { replaceFile } from '../../support/replace-file.js';
+import { replaceFile } from '../../support/files/replace-file.js';
 import { describeWriteFailure } from '../write-errors.js';
 import { makeDirectories } from './make-directories.js';
 import { readFileHead } from './output-kinds.js';

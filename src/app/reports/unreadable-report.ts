@@ -1,5 +1,5 @@
 import type { Report } from '../../report/report.js';
-import { redactUrls } from '../../support/redact.js';
+import { redactUrls } from '../../support/secrets/redact.js';
 
 /**
  * Builds a report for a file that could not be read or run, so that it still appears in the report files. `why` is the

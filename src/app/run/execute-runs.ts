@@ -1,5 +1,4 @@
 import { setImmediate } from 'node:timers/promises';
-import type { RunCoverage } from '../../conform/report/conformance-run.js';
 import type { History } from '../../history/history.js';
 import { readHistoryFile } from '../../history/io/read.js';
 import type { Report } from '../../report/report.js';
@@ -9,6 +8,7 @@ import { type AppContext, withSignal } from '../context.js';
 import { EXIT, exitCodeOf } from '../exit-code.js';
 import { type RunRequest, withoutAddedChecks } from '../options/run-request.js';
 import { buildUnreadableReport } from '../reports/unreadable-report.js';
+import type { RunCoverage } from './conformance-run.js';
 import { describeHostChoice } from './host-choice.js';
 import type { RunHooks, RunSharing } from './performer.js';
 import type { PlannedRun } from './plan-runs.js';

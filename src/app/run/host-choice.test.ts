@@ -1,6 +1,6 @@
 import { SYSTEMS } from '../../banks/registry.js';
-import { FAULTS } from '../../run/faults/registry.js';
 import type { Scenario } from '../../scenario/scenario.js';
+import { FAULTS } from '../../system/faults/registry.js';
 import { chooseHost, describeHostChoice, hostChoiceFlags } from './host-choice.js';
 
 type Given = Pick<Scenario, 'definition' | 'file' | 'host' | 'nodes' | 'faults'>;

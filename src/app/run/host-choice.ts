@@ -6,7 +6,7 @@ import { testbedOf } from '../../run/testbed.js';
 import { findUnsupportedFault } from '../../run/unsupported-faults.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { listPlannedRows, SECTIONS } from '../../scenario/section.js';
-import { didYouMean } from '../../support/did-you-mean.js';
+import { didYouMean } from '../../support/text/did-you-mean.js';
 import { UsageError } from '../usage-error.js';
 import { chooseExternalNodes, type ExternalFlags, formatExternalFlags } from './external-choice.js';
 

@@ -2,16 +2,16 @@ import { mkdirSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import { SYSTEMS } from '../../banks/registry.js';
-import type { System } from '../../banks/system/system.js';
 import { type JoinGrant, redeemTicket } from '../../hosts/process/join/redeem-ticket.js';
 import { type ServeOutcome, serveNode } from '../../hosts/process/join/serve-node.js';
 import { JoinRefusedError, parseTicket } from '../../hosts/process/join/ticket.js';
 import { type NodeCommand, nodeCommandLine } from '../../hosts/process/node-command.js';
 import { dataFolderOf } from '../../hosts/process/node-launcher.js';
 import { type BrokerAddress, parseBrokerAddress } from '../../nats/address.js';
-import { inheritForNode } from '../../support/inherited-variables.js';
 import { VERSION } from '../../support/package-root.js';
-import { maskSecretsInFolder } from '../../support/redact-bytes.js';
+import { inheritForNode } from '../../support/processes/inherited-variables.js';
+import { maskSecretsInFolder } from '../../support/secrets/redact-bytes.js';
+import type { System } from '../../system/system.js';
 import { UsageError } from '../usage-error.js';
 
 export interface JoinRunOptions {

@@ -15,7 +15,7 @@ import type { Scenario } from '../../scenario/scenario.js';
 import { isAutomaticSimulator } from '../../scenario/simulator-choice.js';
 import { withActivity } from '../../support/activity.js';
 import { getOrCreate } from '../../support/collections.js';
-import { isWasmFile } from '../../support/executable-check.js';
+import { isWasmFile } from '../../support/processes/executable-check.js';
 import type { AppContext } from '../context.js';
 import type { RunRequest } from '../options/run-request.js';
 import { UsageError } from '../usage-error.js';

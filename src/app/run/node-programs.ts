@@ -1,13 +1,13 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { System } from '../../banks/system/system.js';
 import { traitsOf } from '../../history/traits.js';
 import { isDefinedCommand, isSystemCommand } from '../../run/open-system.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { ScenarioError, type ScenarioProblem } from '../../scenario/scenario-error.js';
-import { didYouMean } from '../../support/did-you-mean.js';
-import { findMissingScript, searchPathFolders, whyNotRunnable } from '../../support/executable-check.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
+import { findMissingScript, searchPathFolders, whyNotRunnable } from '../../support/processes/executable-check.js';
+import { didYouMean } from '../../support/text/did-you-mean.js';
+import type { System } from '../../system/system.js';
 import { UsageError } from '../usage-error.js';
 
 /**

@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
-import type { System } from '../../banks/system/system.js';
 import { openCombinations, SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { testbedOf } from '../../run/testbed.js';
 import { withSeed } from '../../scenario/overrides.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { ScenarioError } from '../../scenario/scenario-error.js';
+import type { System } from '../../system/system.js';
 import type { AppContext } from '../context.js';
 import { openWithSettings } from '../options/deployment-settings.js';
 import type { RunRequest } from '../options/run-request.js';

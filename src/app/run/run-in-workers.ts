@@ -4,7 +4,7 @@ import { toPortableScenario } from '../../run/open-system.js';
 import { userCommandsOf } from '../../run/user-programs.js';
 import { type KnownRun, runWorkerPool } from '../../run/worker-pool.js';
 import { groupByKey } from '../../support/collections.js';
-import { listSecrets } from '../../support/redact.js';
+import { listSecrets } from '../../support/secrets/redact.js';
 import type { AppContext } from '../context.js';
 import { findProbedRun } from './launcher-fallback.js';
 import { listPerformers } from './performer.js';

@@ -1,5 +1,5 @@
 import { dirname, join, relative } from 'node:path';
-import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
+import { withInvariantsCheck } from '../../../checkers/verdict/run-checkers.js';
 import { HistoryError } from '../../history/io/errors.js';
 import { escapeTerminal, stringifySafely } from '../../report/escape.js';
 import { runToJson } from '../../report/json.js';
@@ -15,8 +15,8 @@ import { authorOf } from '../../run/scenario-author.js';
 import { hasUserPrograms } from '../../run/user-programs.js';
 import { isEdgeName } from '../../scenario/edges/derive-edges.js';
 import type { Scenario } from '../../scenario/scenario.js';
+import { replaceFile } from '../../support/files/replace-file.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
-import { replaceFile } from '../../support/replace-file.js';
 import { publishWork } from '../../support/work-channel.js';
 import type { AppContext } from '../context.js';
 import { asPathArgument } from '../options/command-line.js';

@@ -1,5 +1,5 @@
-import { reportedStatisticsOf } from '../../../checkers/analysis/maelstrom-statistics.js';
-import { quoteMemberError } from '../../../checkers/core/member-output.js';
+import { quoteMemberError } from '../../../checkers/evidence/members/member-output.js';
+import { reportedStatisticsOf } from '../../../checkers/evidence/workloads/maelstrom-statistics.js';
 import type { History } from '../../history/history.js';
 import { type Explainer, listExplainers, listHistorySections } from '../../report/explainer.js';
 import { explainChecks } from '../../report/explanation/explain.js';

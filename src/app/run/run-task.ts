@@ -1,4 +1,3 @@
-import type { RunCoverage } from '../../conform/report/conformance-run.js';
 import type { History } from '../../history/history.js';
 import type { Report } from '../../report/report.js';
 import { type EarlyStop, findEarlyStop } from '../../run/early-stop.js';
@@ -6,6 +5,7 @@ import type { RunResult } from '../../run/result.js';
 import type { AppContext } from '../context.js';
 import type { RunRequest } from '../options/run-request.js';
 import { explainError } from '../user-errors.js';
+import type { RunCoverage } from './conformance-run.js';
 import type { RunHooks, RunSharing } from './performer.js';
 import type { PlannedRun } from './plan-runs.js';
 import { rerunArguments, runAndReport } from './run-one.js';

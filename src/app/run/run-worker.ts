@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { measureCoverage } from '../../conform/report/conformance-run.js';
 import { digestRun } from '../../run/divergence.js';
 import { launcherOf } from '../../run/launcher.js';
 import { fromPortableScenario, type PortableScenario } from '../../run/open-system.js';
@@ -10,11 +9,12 @@ import { checkRecording, recordInSimulation } from '../../run/simulate-in-memory
 import { findUnsupportedFeature } from '../../run/unsupported-features.js';
 import { type KnownRun, sendInterimResult, serveTasks } from '../../run/worker-pool.js';
 import type { Activity } from '../../support/activity.js';
-import { addSecrets, type Secret } from '../../support/redact.js';
+import { addSecrets, type Secret } from '../../support/secrets/redact.js';
 import type { AppContext } from '../context.js';
 import { EXIT } from '../exit-code.js';
 import { checkOverridesOf, type OptionFlags, parseRunRequest, type RunRequest } from '../options/run-request.js';
 import { explainError } from '../user-errors.js';
+import { measureCoverage } from './conformance-run.js';
 import { PERFORMERS, type RunSharing } from './performer.js';
 import { performRunTask, type RunTask, type RunTaskResult } from './run-task.js';
 

@@ -1,5 +1,5 @@
 import { BANK_LEVEL_NAMES, type BankLevel, bankLevelOf } from '../../history/bank-consistency.js';
-import { ConfigError } from '../system/system.js';
+import { ConfigError } from '../../system/system.js';
 
 /** The configuration that every node receives in `init`. */
 export interface BankConfig {

@@ -1,4 +1,4 @@
-import type { MutantDefinition } from '../system/mutant.js';
+import type { MutantDefinition } from '../../system/mutant.js';
 
 /** The planted bugs. Each one shows in what clients observe, so no checker needs to understand Raft's messages. */
 export const RAFT_BANK_MUTANTS: Record<string, MutantDefinition> = {

@@ -1,8 +1,13 @@
 import { ERROR_CODES } from '../../history/error-codes.js';
 import type { Body } from '../../hosts/node-api/message.js';
-import type { ClientContext, ClientOperation, ClientProgram, OperationCoroutine } from '../../run/clients/operation.js';
-import { TX_ARGUMENT } from '../../run/clients/operation-builders.js';
 import { isExactNumber } from '../../support/exact-numbers.js';
+import type {
+  ClientContext,
+  ClientOperation,
+  ClientProgram,
+  OperationCoroutine,
+} from '../../system/clients/operation.js';
+import { TX_ARGUMENT } from '../../system/clients/operation-builders.js';
 import { CLUSTER_READ_ARGUMENTS, clusterTransferArguments } from '../common/cluster/operation-arguments.js';
 
 /** The entry of `features` in `init_ok` by which a node offers the `journal` request. */

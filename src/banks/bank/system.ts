@@ -1,8 +1,8 @@
 import { isCheckOfLevel } from '../../history/bank-consistency.js';
+import type { Bank } from '../../system/bank.js';
+import { defineMutants } from '../../system/mutant.js';
+import { readSystemSpec } from '../../system/spec-file.js';
 import { withEdgeSetups, withOtherSizes } from '../common/edge-setups.js';
-import type { Bank } from '../system/bank.js';
-import { defineMutants } from '../system/mutant.js';
-import { readSystemSpec } from '../system/spec-file.js';
 import { BANK_CONFIG_SCHEMA, type BankConfig, resolveBankConfig } from './config.js';
 import { RAFT_BANK_MUTANTS } from './mutants.js';
 import { program } from './node.js';

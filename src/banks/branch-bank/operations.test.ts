@@ -1,4 +1,4 @@
-import type { SessionMemory } from '../../run/clients/operation.js';
+import type { SessionMemory } from '../../system/clients/operation.js';
 import { BRANCH_OPERATIONS } from './operations.js';
 
 test('a customer increments its clock per request and sends all writes that it has made or seen', () => {

@@ -1,7 +1,7 @@
 import type { Body } from '../../hosts/node-api/message.js';
 import { integerIn } from '../../hosts/node-api/random.js';
-import type { SessionMemory, SingleRequestOperation } from '../../run/clients/operation.js';
-import { createReplyParser, TX_ARGUMENT } from '../../run/clients/operation-builders.js';
+import type { SessionMemory, SingleRequestOperation } from '../../system/clients/operation.js';
+import { createReplyParser, TX_ARGUMENT } from '../../system/clients/operation-builders.js';
 import { type BranchWriteSet, EMPTY_WRITE_SET, unionWriteSets, writeSetOfBody } from './write-set.js';
 
 /** A customer's session state: its clock, and the writes that it has made or seen. */

@@ -1,9 +1,9 @@
+import type { Bank } from '../../system/bank.js';
+import { defineMutants } from '../../system/mutant.js';
+import { createSparsePeer } from '../../system/peers.js';
+import { readSystemSpec } from '../../system/spec-file.js';
 import { withEdgeSetups, withOtherSizes } from '../common/edge-setups.js';
 import { createCourseStarter } from '../common/starter.js';
-import type { Bank } from '../system/bank.js';
-import { defineMutants } from '../system/mutant.js';
-import { createSparsePeer } from '../system/peers.js';
-import { readSystemSpec } from '../system/spec-file.js';
 import { BRANCH_CONFIG_SCHEMA, type BranchConfig, JOINT_ACCOUNT, resolveBranchConfig } from './config.js';
 import { BRANCH_MUTANTS } from './mutants.js';
 import { program } from './node.js';

@@ -1,4 +1,4 @@
-import type { EdgeSetup, SearchSetup } from '../system/system.js';
+import type { EdgeSetup, SearchSetup } from '../../system/system.js';
 
 const LARGE_UNIT = 2 ** 33 + 1;
 

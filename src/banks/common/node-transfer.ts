@@ -1,6 +1,6 @@
 import { integerIn } from '../../hosts/node-api/random.js';
-import type { SingleRequestOperation } from '../../run/clients/operation.js';
-import { createReplyParser, TX_ARGUMENT } from '../../run/clients/operation-builders.js';
+import type { SingleRequestOperation } from '../../system/clients/operation.js';
+import { createReplyParser, TX_ARGUMENT } from '../../system/clients/operation-builders.js';
 
 /** Builds an operation that transfers an amount from the contacted node's account to another node's account. */
 export function nodeTransferOperation(name: string, says: string): SingleRequestOperation {

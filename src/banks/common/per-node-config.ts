@@ -1,4 +1,4 @@
-import { ConfigError } from '../system/system.js';
+import { ConfigError } from '../../system/system.js';
 
 const MONEY = { type: 'integer', minimum: 0, maximum: Number.MAX_SAFE_INTEGER };
 

@@ -1,4 +1,4 @@
-import type { BankStarter } from '../system/bank.js';
+import type { BankStarter } from '../../system/bank.js';
 
 /** `mix` is that of the workload, in YAML. */
 export function createCourseStarter(system: string, mix: string, { usesPaxos = false } = {}): BankStarter {

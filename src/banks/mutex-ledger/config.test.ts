@@ -1,5 +1,5 @@
 import { Ajv } from 'ajv';
-import { ConfigError } from '../system/system.js';
+import { ConfigError } from '../../system/system.js';
 import { LEDGER_CONFIG_SCHEMA, resolveLedgerConfig } from './config.js';
 
 const nodes = ['n1', 'n2'];

@@ -1,4 +1,4 @@
-import type { MutantDefinition } from '../system/mutant.js';
+import type { MutantDefinition } from '../../system/mutant.js';
 
 /** The planted bugs. Most were seen in real implementations of this protocol. */
 export const LEDGER_MUTANTS: Record<string, MutantDefinition> = {

@@ -1,5 +1,5 @@
-import type { ClientOperation } from '../../run/clients/operation.js';
-import { noArgumentOperation } from '../../run/clients/operation-builders.js';
+import type { ClientOperation } from '../../system/clients/operation.js';
+import { noArgumentOperation } from '../../system/clients/operation-builders.js';
 import { nodeTransferOperation } from '../common/node-transfer.js';
 
 export const LEDGER_OPERATIONS: Record<string, ClientOperation> = {

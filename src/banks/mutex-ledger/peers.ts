@@ -1,7 +1,7 @@
 import { blockHash, type LedgerBlock } from '../../history/block-hash.js';
 import type { Body } from '../../hosts/node-api/message.js';
 import type { NodeProgram } from '../../hosts/node-api/program.js';
-import { createSparsePeer, interceptProgram } from '../system/peers.js';
+import { createSparsePeer, interceptProgram } from '../../system/peers.js';
 import type { LedgerConfig } from './config.js';
 import { program } from './node.js';
 

@@ -1,8 +1,8 @@
+import type { Bank } from '../../system/bank.js';
+import { defineMutants } from '../../system/mutant.js';
+import { readSystemSpec } from '../../system/spec-file.js';
 import { withEdgeSetups, withOtherSizes } from '../common/edge-setups.js';
 import { createCourseStarter } from '../common/starter.js';
-import type { Bank } from '../system/bank.js';
-import { defineMutants } from '../system/mutant.js';
-import { readSystemSpec } from '../system/spec-file.js';
 import { LEDGER_CONFIG_SCHEMA, type LedgerConfig, resolveLedgerConfig } from './config.js';
 import { LEDGER_MUTANTS } from './mutants.js';
 import { program } from './node.js';

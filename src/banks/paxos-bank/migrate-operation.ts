@@ -1,8 +1,12 @@
 import { ERROR_CODES } from '../../history/error-codes.js';
 import { integerIn } from '../../hosts/node-api/random.js';
-import { MAX_ACCOUNTS_PER_MIGRATION, MIGRATION_FEATURE, type MigrationArguments } from '../../run/clients/migration.js';
-import type { ClientProgram, GenerationContext } from '../../run/clients/operation.js';
-import { TX_ARGUMENT } from '../../run/clients/operation-builders.js';
+import {
+  MAX_ACCOUNTS_PER_MIGRATION,
+  MIGRATION_FEATURE,
+  type MigrationArguments,
+} from '../../system/clients/migration.js';
+import type { ClientProgram, GenerationContext } from '../../system/clients/operation.js';
+import { TX_ARGUMENT } from '../../system/clients/operation-builders.js';
 import { withoutEnvelope } from '../common/cluster/operation-arguments.js';
 import { requestWithRetries } from './request-routing.js';
 

@@ -2,7 +2,7 @@ import { displayNameOfAccount } from '../../history/account-names.js';
 import { errorBody } from '../../hosts/node-api/errors.js';
 import type { Body, Message } from '../../hosts/node-api/message.js';
 import type { Handlers, NodeProgram } from '../../hosts/node-api/program.js';
-import { MIGRATION_FEATURE } from '../../run/clients/migration.js';
+import { MIGRATION_FEATURE } from '../../system/clients/migration.js';
 import { createClusterAccounts, type TransferCommand } from '../common/cluster/accounts.js';
 import { createClusterLookup, createRequestValidator } from '../common/cluster/config.js';
 import { createFinalReadHandlers } from '../common/cluster/final-read-handlers.js';

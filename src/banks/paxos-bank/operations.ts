@@ -6,8 +6,8 @@ import {
   type ClientProgram,
   type OperationCoroutine,
   type SessionMemory,
-} from '../../run/clients/operation.js';
-import { TX_ARGUMENT } from '../../run/clients/operation-builders.js';
+} from '../../system/clients/operation.js';
+import { TX_ARGUMENT } from '../../system/clients/operation-builders.js';
 import {
   CLUSTER_READ_ARGUMENTS,
   clusterTransferArguments,

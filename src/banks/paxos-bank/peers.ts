@@ -1,6 +1,6 @@
 import type { Body } from '../../hosts/node-api/message.js';
 import type { NodeProgram } from '../../hosts/node-api/program.js';
-import { createSparsePeer } from '../system/peers.js';
+import { createSparsePeer } from '../../system/peers.js';
 import type { PaxosBankConfig } from './config.js';
 import { program } from './node.js';
 

@@ -1,6 +1,6 @@
 import type { Body } from '../../hosts/node-api/message.js';
-import type { ClientContext, OperationCoroutine } from '../../run/clients/operation.js';
-import type { PlacementMap } from '../../run/clients/placement.js';
+import type { ClientContext, OperationCoroutine } from '../../system/clients/operation.js';
+import type { PlacementMap } from '../../system/clients/placement.js';
 
 /** How long a client waits for a reply before it tries the next node. */
 const REPLY_TIMEOUT_NS = 200e6;

@@ -1,9 +1,9 @@
+import type { Bank } from '../../system/bank.js';
+import { defineMutants } from '../../system/mutant.js';
 import { type ClusterBankConfig, createClusterSetups } from '../common/cluster/config.js';
 import { CLUSTER_BANK_BUGS } from '../common/cluster/mutants/catalog.js';
 import { createClusterEdgeSetups, createClusterFields } from '../common/cluster/system-fields.js';
 import { createResharder } from '../reshard/resharder.js';
-import type { Bank } from '../system/bank.js';
-import { defineMutants } from '../system/mutant.js';
 import { PAXOS_BANK_CONFIG_SCHEMA } from './config.js';
 import { CLIENT_REPLY_BUGS } from './mutants/client-replies.js';
 import { MIGRATION_BUGS } from './mutants/migration.js';

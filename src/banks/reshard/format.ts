@@ -1,5 +1,5 @@
-import { alignColumns } from '../../support/display-width.js';
-import { formatThousands, pluralize } from '../../support/pluralize.js';
+import { alignColumns } from '../../support/text/display-width.js';
+import { formatThousands, pluralize } from '../../support/text/pluralize.js';
 import type { PlannedMove, ReshardPlan } from './problem.js';
 
 /** Formats a move as the assignment prints it: `(2007, c1, c2)`. The assignment calls the nth cluster `cN`. */

@@ -1,4 +1,4 @@
-import type { MigrationArguments } from '../../run/clients/migration.js';
+import type { MigrationArguments } from '../../system/clients/migration.js';
 import { moveAccounts } from './move-accounts.js';
 
 /** Moves accounts to g3. Odd ones start in g1 and even ones in g2. `migrate` may change `owners`. */

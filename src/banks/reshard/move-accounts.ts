@@ -1,5 +1,5 @@
-import { MAX_ACCOUNTS_PER_MIGRATION, type MigrationArguments } from '../../run/clients/migration.js';
-import type { PlacementMap } from '../../run/clients/placement.js';
+import { MAX_ACCOUNTS_PER_MIGRATION, type MigrationArguments } from '../../system/clients/migration.js';
+import type { PlacementMap } from '../../system/clients/placement.js';
 
 export interface RequestedMove {
   account: string;

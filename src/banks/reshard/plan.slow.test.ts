@@ -1,7 +1,7 @@
 import { generateTransfers } from '../../../test/generators/transfer-patterns.js';
 import { bruteForceOptimum, findPlanFlaws } from '../../../test/support/reshard/brute-force.js';
 import { randomPlannerCase, rangeProblem, withoutAccountList } from '../../../test/support/reshard/problems.js';
-import type { ReshardOptions } from '../system/resharding.js';
+import type { ReshardOptions } from '../../system/resharding.js';
 import { formatTriplet } from './format.js';
 import { planResharding } from './plan.js';
 import { maxClusterSize, type ReshardProblem } from './problem.js';

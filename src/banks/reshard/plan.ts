@@ -1,4 +1,4 @@
-import { DEFAULT_IMBALANCE, type ReshardOptions } from '../system/resharding.js';
+import { DEFAULT_IMBALANCE, type ReshardOptions } from '../../system/resharding.js';
 import { createHypergraph, type NetList } from './hypergraph.js';
 import { fitMoveLimit, minimizeMoves } from './minimize-moves.js';
 import { searchPartition } from './multilevel.js';

@@ -1,4 +1,4 @@
-import { clientOperationsOf } from '../../../checkers/analysis/operations.js';
+import { clientOperationsOf } from '../../../checkers/evidence/calls/operations.js';
 import { resolveSystemOption } from '../../api/system-option.js';
 import { replayRecordedRun } from '../../features/search/replay/replay.js';
 import type { History } from '../../history/history.js';

@@ -1,10 +1,10 @@
-import type { MigrationArguments } from '../../run/clients/migration.js';
+import type { MigrationArguments } from '../../system/clients/migration.js';
 import {
   DEFAULT_RESHARD_WINDOW,
   type Resharder,
   type ResharderPorts,
   type ReshardRequest,
-} from '../system/resharding.js';
+} from '../../system/resharding.js';
 import { moveAccounts, type RequestedMove } from './move-accounts.js';
 import { planResharding } from './plan.js';
 import type { ReshardPlan } from './problem.js';

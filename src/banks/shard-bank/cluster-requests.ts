@@ -1,6 +1,6 @@
 import { ERROR_CODES } from '../../history/error-codes.js';
 import type { Body } from '../../hosts/node-api/message.js';
-import type { ClientContext, OperationCoroutine, ProgramReply } from '../../run/clients/operation.js';
+import type { ClientContext, OperationCoroutine, ProgramReply } from '../../system/clients/operation.js';
 
 /**
  * How long a client first waits for a reply before it tries the next contact server. The timeout grows with each

@@ -1,6 +1,6 @@
 import { ERROR_CODES } from '../../history/error-codes.js';
 import type { Body } from '../../hosts/node-api/message.js';
-import type { ClientContext, OperationCoroutine } from '../../run/clients/operation.js';
+import type { ClientContext, OperationCoroutine } from '../../system/clients/operation.js';
 import { type ContactedCluster, hasRejectedAll, requestFromClusters } from './cluster-requests.js';
 
 const MAX_PREPARE_ATTEMPTS = 5;

@@ -1,5 +1,5 @@
-import type { ClientOperation, ClientProgram } from '../../run/clients/operation.js';
-import { TX_ARGUMENT } from '../../run/clients/operation-builders.js';
+import type { ClientOperation, ClientProgram } from '../../system/clients/operation.js';
+import { TX_ARGUMENT } from '../../system/clients/operation-builders.js';
 import {
   CLUSTER_READ_ARGUMENTS,
   clusterTransferArguments,

@@ -1,8 +1,8 @@
+import type { Bank } from '../../system/bank.js';
+import { defineMutants } from '../../system/mutant.js';
+import { createSparsePeer } from '../../system/peers.js';
 import { CLUSTER_BANK_CONFIG_SCHEMA, type ClusterBankConfig, createClusterSetups } from '../common/cluster/config.js';
 import { createClusterEdgeSetups, createClusterFields } from '../common/cluster/system-fields.js';
-import type { Bank } from '../system/bank.js';
-import { defineMutants } from '../system/mutant.js';
-import { createSparsePeer } from '../system/peers.js';
 import { SHARD_BANK_INHERITED_BUGS } from './mutants/inherited.js';
 import { SHARD_BANK_COMMIT_BUGS } from './mutants/two-phase-commit.js';
 import { program } from './node.js';

@@ -1,5 +1,5 @@
-import type { ClientOperation } from '../../run/clients/operation.js';
-import { createReplyParser, noArgumentOperation } from '../../run/clients/operation-builders.js';
+import type { ClientOperation } from '../../system/clients/operation.js';
+import { createReplyParser, noArgumentOperation } from '../../system/clients/operation-builders.js';
 import { nodeTransferOperation } from '../common/node-transfer.js';
 
 const NAME = { type: 'string', minLength: 1, description: 'the name of the snapshot' };

@@ -1,10 +1,10 @@
+import type { Bank } from '../../system/bank.js';
+import { defineMutants } from '../../system/mutant.js';
+import { createSparsePeer } from '../../system/peers.js';
+import { readSystemSpec } from '../../system/spec-file.js';
+import type { SearchSetup } from '../../system/system.js';
 import { withEdgeSetups, withOtherSizes } from '../common/edge-setups.js';
 import { createCourseStarter } from '../common/starter.js';
-import type { Bank } from '../system/bank.js';
-import { defineMutants } from '../system/mutant.js';
-import { createSparsePeer } from '../system/peers.js';
-import { readSystemSpec } from '../system/spec-file.js';
-import type { SearchSetup } from '../system/system.js';
 import { resolveSnapshotConfig, SNAPSHOT_CONFIG_SCHEMA, type SnapshotBankConfig } from './config.js';
 import { SNAPSHOT_CLOCK_MUTANTS } from './mutants/clocks.js';
 import { SNAPSHOT_TRANSFER_MUTANTS } from './mutants/money.js';

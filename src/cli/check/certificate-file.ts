@@ -1,5 +1,5 @@
-import { countAsPassIfHeld } from '../../../checkers/core/exercise/hazards.js';
-import type { Verdict } from '../../../checkers/core/verdict.js';
+import { countAsPassIfHeld } from '../../../checkers/base/hazards.js';
+import type { Verdict } from '../../../checkers/base/verdict.js';
 import { writeOutputFile } from '../../app/reports/output-paths.js';
 import type { CertificateFile, LogAssumptions } from '../../history/certificate.js';
 import { digestCalls } from '../../history/digest-calls.js';

@@ -10,7 +10,7 @@ import { deriveReportOutcome } from '../../report/outcome.js';
 import type { Report } from '../../report/report.js';
 import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import type { CheckOverrides } from '../../run/check-run.js';
-import { isInterruption } from '../../support/user-code-guards.js';
+import { isInterruption } from '../../support/user-code/user-code-guards.js';
 import { type CliConsole, createProgressLine } from '../console.js';
 import { handleCliError } from '../error-handler.js';
 import { misappliedBankFlags, printImportWarnings, startTimeBudget } from '../flags/check-flags.js';

@@ -7,8 +7,8 @@ import { SYSTEMS } from '../../banks/registry.js';
 import { serializeTraffic } from '../../features/clusters/traffic/traffic-file.js';
 import { readHistoryFile } from '../../history/io/read.js';
 import { replaceHistoryHeader } from '../../history/io/replace-header.js';
-import { FAULTS } from '../../run/faults/registry.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
+import { FAULTS } from '../../system/faults/registry.js';
 
 /** Tests `touchstone check`, `show` and `list`, using the histories of one passing and one failing simulated run. */
 const folder = mkdtempSync(join(tmpdir(), 'check-'));

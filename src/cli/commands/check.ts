@@ -1,5 +1,5 @@
 import { Option } from 'commander';
-import { SELECTABLE_LEVELS } from '../../../checkers/serializability/levels.js';
+import { SELECTABLE_LEVELS } from '../../../checkers/engines/transactions/levels.js';
 import { MODEL_NAMES } from '../../app/model-names.js';
 import { LOG_FORMATS } from '../../history/logs/read-log.js';
 import { checkAllInputs } from '../check/check-all.js';

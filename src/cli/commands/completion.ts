@@ -1,14 +1,14 @@
 import { join } from 'node:path';
 import { Argument, type Command, type Option } from 'commander';
+import { LEVEL_ALIASES } from '../../../checkers/engines/transactions/levels.js';
 import { CHECKERS } from '../../../checkers/registry.js';
-import { LEVEL_ALIASES } from '../../../checkers/serializability/levels.js';
 import { listBundledEdgeNames } from '../../app/edge-files.js';
 import { MODEL_NAMES } from '../../app/model-names.js';
 import { SYSTEMS } from '../../banks/registry.js';
 import { NIL_READS } from '../../history/logs/options.js';
 import { LOG_FORMATS } from '../../history/logs/read-log.js';
+import { listVisiblePaths } from '../../support/files/visible-files.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
-import { listVisiblePaths } from '../../support/visible-files.js';
 import type { AddCommand } from '../command.js';
 import { COMPLETION_SCRIPTS, type CompletionCommand } from '../output/completion-scripts.js';
 

@@ -15,7 +15,7 @@ import { findFirstDifference } from '../../report/first-difference.js';
 import { formatHistoryDifference, renderDifferencePage } from '../../report/html/difference-page.js';
 import { numberViolations } from '../../report/violations.js';
 import type { CheckOverrides } from '../../run/check-run.js';
-import { pluralize } from '../../support/pluralize.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import { writeCertificate } from '../check/certificate-file.js';
 import { checkAllInputs, checkInput } from '../check/check-all.js';
 import type { AddCommand } from '../command.js';

@@ -20,7 +20,7 @@ import { formatHistoryOverview } from '../../report/terminal/history-overview.js
 import type { TextLayout } from '../../report/terminal/layout.js';
 import { formatRunListing } from '../../report/terminal/run-listing.js';
 import { countViolations, numberViolations } from '../../report/violations.js';
-import { pluralize } from '../../support/pluralize.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import type { AddCommand } from '../command.js';
 import { setExtensibleAction } from '../command-extension.js';
 import { type CliConsole, layoutFor } from '../console.js';

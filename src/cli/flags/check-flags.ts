@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { TimeBudget } from '../../../checkers/core/checker.js';
+import type { TimeBudget } from '../../../checkers/base/checker.js';
 import { type CheckSelection, isJepsenBankLog, validateCheckSelection } from '../../app/check-selection.js';
 import { importUserModule, isModulePath, loadCheckers } from '../../app/checker-files.js';
 import { formatStartFlags, importOptionsOf, validateLogSettings } from '../../app/import-options.js';

@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import type { Command } from 'commander';
 import { ensureOutputFile, type OutputKind } from '../../app/reports/output-kinds.js';
 import { UsageError } from '../../app/usage-error.js';
-import { isStream } from '../../support/replace-file.js';
+import { isStream } from '../../support/files/replace-file.js';
 
 /** The flags that name a file to write, in whichever command has them. */
 export const OUTPUT_FLAGS: Readonly<Record<string, OutputKind>> = {

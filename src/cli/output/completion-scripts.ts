@@ -1,4 +1,4 @@
-import { quoteForSh } from '../../support/quote-for-sh.js';
+import { quoteForSh } from '../../support/processes/quote-for-sh.js';
 
 /** What a completion script needs to know about a command. */
 export interface CompletionCommand {

@@ -1,4 +1,4 @@
-import { type ConformanceRun, hasOnlyWarning } from '../../conform/report/conformance-run.js';
+import { type ConformanceRun, hasOnlyWarning } from '../../app/run/conformance-run.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
 import { addIfAbsent } from '../../support/collections.js';

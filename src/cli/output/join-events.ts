@@ -1,7 +1,7 @@
 import { formatCommandLine } from '../../app/options/command-line.js';
 import type { JoinEvent } from '../../hosts/process/join/external-nodes.js';
 import { quoteShellWord } from '../../report/escape.js';
-import { redactUrls } from '../../support/redact.js';
+import { redactUrls } from '../../support/secrets/redact.js';
 
 /** Returns the lines about external nodes. They are the only place that shows tickets. */
 export function formatJoinEvent(event: JoinEvent, program: readonly string[]): string[] {

@@ -8,8 +8,8 @@ import { deriveReportOutcome } from '../../report/outcome.js';
 import { type Report, reportTitle } from '../../report/report.js';
 import { formatCutLine, type TextLayout } from '../../report/terminal/layout.js';
 import { formatBriefResult, renderTerminalReport } from '../../report/terminal/terminal-report.js';
-import { splitMessageLines } from '../../support/plain-text.js';
-import { pluralize } from '../../support/pluralize.js';
+import { splitMessageLines } from '../../support/text/plain-text.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import type { CliConsole } from '../console.js';
 import type { CommandReports } from './report-files.js';
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import type { Bank } from '../../banks/system/bank.js';
 import type { Transport } from '../../hosts/node-api/transport.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
+import type { Bank } from '../../system/bank.js';
 import { type ExampleLanguage, type ExampleNode, GO_BUILD, NODE_COMMANDS } from './example-node.js';
 import { readExample, readExampleFolder, readIfPresent, type StarterTexts } from './starter.js';
 

@@ -12,7 +12,7 @@ import { EXIT } from '../../app/exit-code.js';
 import { UsageError } from '../../app/usage-error.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { compiledEntry } from '../../support/package-root.js';
-import { guardGroup, releaseGroup, signalGroup } from '../../support/process-groups.js';
+import { guardGroup, releaseGroup, signalGroup } from '../../support/processes/process-groups.js';
 import { type CliConsole, createNotifier } from '../console.js';
 import { createChangeFilter, type WatchedRound } from './change-filter.js';
 import { createFileWatcher, type FileChange } from './file-watcher.js';

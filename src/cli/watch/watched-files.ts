@@ -10,7 +10,7 @@ import { load } from 'js-yaml';
 import { resolveScenarioFiles } from '../../app/scenario-files.js';
 import { splitCommand } from '../../app/split-command.js';
 import { findSystemFileArgument } from '../../app/system-argument.js';
-import { findPythonModuleSources, findSources, isCodeFile, kindOfPath } from '../../support/source-files.js';
+import { findPythonModuleSources, findSources, isCodeFile, kindOfPath } from '../../support/user-code/source-files.js';
 
 /** All paths are absolute. */
 export interface WatchedPaths {

@@ -1,12 +1,12 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { obligate } from '../../../checkers/core/obligations/obligation.js';
+import { obligate } from '../../../checkers/base/obligation.js';
 import { checkModelTrial } from '../../../test/support/history/trial-histories.js';
 import { sampleReport, sampleVerdict } from '../../../test/support/report/sample-report.js';
+import type { ConformanceRun } from '../../app/run/conformance-run.js';
 import type { Report } from '../../report/report.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
-import type { ConformanceRun } from '../report/conformance-run.js';
 import { compareWithBaseline, type SuiteEvidence, type SuiteScope, updateBaseline } from './apply-baseline.js';
 import { formatBaseline, parseBaseline, readBaseline } from './baseline-file.js';
 import { formatGap, listGapLines, listRunGaps } from './gaps.js';

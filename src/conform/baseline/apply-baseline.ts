@@ -3,16 +3,16 @@
  * have without one. A run that did not complete, or that tested nothing, is never excused.
  */
 
-import { isBlocking, type Obligation } from '../../../checkers/core/obligations/obligation.js';
+import { isBlocking, type Obligation } from '../../../checkers/base/obligation.js';
 import { CHECKERS } from '../../../checkers/registry.js';
 import { EXIT, exitCodeOf, worstExitCode } from '../../app/exit-code.js';
 import { writeOutputFile } from '../../app/reports/output-paths.js';
+import { type ConformanceRun, isInconclusive } from '../../app/run/conformance-run.js';
 import type { ExcuseTest } from '../../report/ci/junit.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { scenarioNameOf } from '../../report/report.js';
 import { isFailedGiven } from '../../run/scenario-obligations.js';
-import { pluralize } from '../../support/pluralize.js';
-import { type ConformanceRun, isInconclusive } from '../report/conformance-run.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import type { ConformanceSummary } from '../report/summary.js';
 import type { SuiteSearch } from '../suite-search.js';
 import { type Baseline, formatBaseline, omitFindingData, scenarioOfBaselineLine } from './baseline-file.js';

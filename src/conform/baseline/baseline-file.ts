@@ -7,7 +7,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import type { RunRequest } from '../../app/options/run-request.js';
 import { ensureFileWritable } from '../../app/reports/output-paths.js';
 import { UsageError } from '../../app/usage-error.js';
-import { decodeText, normalizeNewlines } from '../../support/plain-text.js';
+import { decodeText, normalizeNewlines } from '../../support/text/plain-text.js';
 import { LEGACY_TITLES } from './legacy-titles.js';
 
 export interface Baseline {

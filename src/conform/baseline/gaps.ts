@@ -6,15 +6,15 @@
  * was written for one finding. It excuses that finding if only one fits, and none if several do, because any of them may be the new one.
  */
 
-import { digestFinding } from '../../../checkers/core/finding-digest.js';
+import { digestFinding } from '../../../checkers/base/finding-digest.js';
 import {
   formatFindingId,
   isDeath,
   listFindingIds,
   parseFindingId,
   ruleOfFinding,
-} from '../../../checkers/core/finding-id.js';
-import type { Obligation } from '../../../checkers/core/obligations/obligation.js';
+} from '../../../checkers/base/finding-id.js';
+import type { Obligation } from '../../../checkers/base/obligation.js';
 import { nameFindingData } from '../../report/explainer.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
 import type { Report } from '../../report/report.js';

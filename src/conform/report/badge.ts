@@ -1,5 +1,5 @@
 import { escapeXml } from '../../report/escape.js';
-import { pluralize } from '../../support/pluralize.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import { type ConformanceSummary, type SkipReason, seedsOfScenario } from './summary.js';
 
 const GREEN = '#2f7d32';

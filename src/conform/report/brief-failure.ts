@@ -1,7 +1,7 @@
 /** The rest of the short report of `conform`: one failure with its evidence, a line for each further cause, and one command. */
 
-import { findingIdOf, ruleOfFinding } from '../../../checkers/core/finding-id.js';
-import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
+import { findingIdOf, ruleOfFinding } from '../../../checkers/base/finding-id.js';
+import { violationsInReportOrder } from '../../../checkers/base/violation-order.js';
 import { EXIT } from '../../app/exit-code.js';
 import type { History } from '../../history/history.js';
 import { readHistoryFile } from '../../history/io/read.js';
@@ -12,8 +12,8 @@ import { caveatsOf, formatSeedSuffix, type Report, reportTitle, rerunCommandOf }
 import { formatFailureScreen, formatOtherFindings } from '../../report/terminal/failure-screen.js';
 import { abridgeLines, formatCutLine, type TextLayout, wrapOnTerminal } from '../../report/terminal/layout.js';
 import { describeFirstFailure } from '../../report/terminal/terminal-report.js';
-import { splitMessageLines } from '../../support/plain-text.js';
-import { pluralize } from '../../support/pluralize.js';
+import { splitMessageLines } from '../../support/text/plain-text.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import { chooseRequirementToQuote, nameScenarioOf, quoteRequirementOf } from '../conclusion.js';
 import type { ConformanceResults, SuiteVerdict } from '../conform-hooks.js';
 import type { FollowUpResult, SmallestFailure } from '../suite.js';

@@ -1,14 +1,14 @@
 /** The first lines of the short report of `conform`: the verdict, the warnings, and counts of what was not tested. */
 
 import { EXIT, outcomeOfExitCode } from '../../app/exit-code.js';
+import { type ConformanceRun, isInconclusive } from '../../app/run/conformance-run.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
 import { scenarioNameOf } from '../../report/report.js';
 import { formatCutLine, type TextLayout, wrapText } from '../../report/terminal/layout.js';
 import { groupByKey } from '../../support/collections.js';
-import { pluralize } from '../../support/pluralize.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import { isSelection } from '../baseline/apply-baseline.js';
 import type { ConformanceResults } from '../conform-hooks.js';
-import { type ConformanceRun, isInconclusive } from './conformance-run.js';
 import { countRequirements, hasFailed } from './render-requirements.js';
 import { SKIP_REASONS } from './render-summary.js';
 

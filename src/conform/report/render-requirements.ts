@@ -1,6 +1,6 @@
 import type { RequirementResult } from '../../report/requirements.js';
 import { groupByKey } from '../../support/collections.js';
-import { pluralize } from '../../support/pluralize.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import type { SummarySection } from './summary.js';
 
 /** More would push the rest of the report off the screen. */

@@ -1,8 +1,8 @@
+import { DERIVED_PREFIX } from '../../app/run/conformance-run.js';
 import { escapeMarkdown } from '../../report/ci/tables.js';
 import { escapeTerminal, escapeXml } from '../../report/escape.js';
 import { type TextLayout, wrapText } from '../../report/terminal/layout.js';
-import { pluralize } from '../../support/pluralize.js';
-import { DERIVED_PREFIX } from './conformance-run.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import { countRequirements, listRequirementSections, listUntestedRequirements } from './render-requirements.js';
 import {
   type ConformanceSummary,

@@ -1,16 +1,16 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Verdict } from '../../../checkers/core/verdict.js';
+import type { Verdict } from '../../../checkers/base/verdict.js';
 import { sampleReport, sampleVerdict } from '../../../test/support/report/sample-report.js';
 import { PLAN, passingRun } from '../../../test/support/report/sample-suite.js';
+import { measureCoverage } from '../../app/run/conformance-run.js';
 import { SYSTEMS } from '../../banks/registry.js';
 import { renderJunit } from '../../report/ci/junit.js';
 import { PLAIN_LAYOUT } from '../../report/terminal/layout.js';
 import { openScenario } from '../../run/open-scenario.js';
 import { checkInSimulation } from '../../run/simulate-in-memory.js';
 import { renderBadge } from './badge.js';
-import { measureCoverage } from './conformance-run.js';
 import { formatSummaryText, renderSummaryHtml, renderSummaryMarkdown } from './render-summary.js';
 import { summarizeConformance } from './summary.js';
 

@@ -1,12 +1,12 @@
-import { isNote, type ObligationKind } from '../../../checkers/core/obligations/obligation.js';
-import type { Verdict } from '../../../checkers/core/verdict.js';
+import { isNote, type ObligationKind } from '../../../checkers/base/obligation.js';
+import type { Verdict } from '../../../checkers/base/verdict.js';
+import { type ConformanceRun, hasOnlyWarning } from '../../app/run/conformance-run.js';
 import type { SystemSpec } from '../../history/header.js';
 import type { Report } from '../../report/report.js';
 import { assessRequirements, type PlannedRequirement, type RequirementResult } from '../../report/requirements.js';
 import { isEdgeName } from '../../scenario/edges/derive-edges.js';
 import { groupByKey } from '../../support/collections.js';
-import { pluralize } from '../../support/pluralize.js';
-import { type ConformanceRun, hasOnlyWarning } from './conformance-run.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import { isNotExercised } from './table.js';
 
 /** Why a scenario did not run, or did not run with every seed. */

@@ -1,9 +1,9 @@
-import type { Verdict } from '../../../checkers/core/verdict.js';
+import type { Verdict } from '../../../checkers/base/verdict.js';
+import type { ConformanceRun } from '../../app/run/conformance-run.js';
 import { nameFindingData } from '../../report/explainer.js';
 import { formatUnmetExpectation } from '../../report/report.js';
 import { PLAIN_LAYOUT, type TextLayout, wrapText } from '../../report/terminal/layout.js';
-import { pluralize } from '../../support/pluralize.js';
-import type { ConformanceRun } from './conformance-run.js';
+import { pluralize } from '../../support/text/pluralize.js';
 
 /** The marks of the table and their meanings, most important first. A scenario with several runs shows the first. */
 const LEGEND = {

@@ -1,7 +1,7 @@
 import type { RunExplainer } from '../../app/run/run-report.js';
 import type { Header } from '../../history/header.js';
 import { findSection, type Report, type ReportSection } from '../../report/report.js';
-import { pluralize } from '../../support/pluralize.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import { finalAssignmentOutput } from './inputs/input-scenario.js';
 import { comparedValuesOf } from './program/output-notes.js';
 

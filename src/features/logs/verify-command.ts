@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from 'node:fs';
-import { LEVEL_ALIASES, levelImplies } from '../../../checkers/serializability/levels.js';
+import { LEVEL_ALIASES, levelImplies } from '../../../checkers/engines/transactions/levels.js';
 import { EXIT } from '../../app/exit-code.js';
 import { importOptionsOf } from '../../app/import-options.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
@@ -21,8 +21,8 @@ import { digestTransactions } from '../../history/transactions/digest.js';
 import { transactionsOf } from '../../history/transactions/from-history.js';
 import { assumePreloaded } from '../../history/transactions/preloaded.js';
 import { escapeTerminal } from '../../report/escape.js';
-import { decodeText } from '../../support/plain-text.js';
-import { pluralize } from '../../support/pluralize.js';
+import { decodeText } from '../../support/text/plain-text.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import { VERIFICATION_TIMED_OUT } from './verify/exhaustive.js';
 import { findLinearizationFlaw } from './verify/linearization/verify.js';
 import { findCertificateFlaw } from './verify/verify.js';

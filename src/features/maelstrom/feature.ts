@@ -1,6 +1,6 @@
 import { EXIT } from '../../app/exit-code.js';
 import type { Feature } from '../../feature.js';
-import { FAULTS } from '../../run/faults/registry.js';
+import { FAULTS } from '../../system/faults/registry.js';
 import { KEY_VALUE_SERVICES } from './key-value-services.js';
 import { createNemesisFault } from './nemesis.js';
 import { MAELSTROM_EXAMPLES } from './starter.js';

@@ -1,7 +1,7 @@
 import { conditionsOfFault } from '../../history/fault-kinds.js';
 import { keyedRandom } from '../../hosts/node-api/random.js';
-import type { GeneratedFault } from '../../run/faults/fault.js';
-import { FAULTS } from '../../run/faults/registry.js';
+import type { GeneratedFault } from '../../system/faults/fault.js';
+import { FAULTS } from '../../system/faults/registry.js';
 
 const nemesis = FAULTS.nemesis!;
 const targetsOf = (count: number) => ({ nodes: Array.from({ length: count }, (_, i) => `n${i}`), clients: [] });

@@ -2,9 +2,9 @@ import { conditionsOfFault, FAULT_KINDS } from '../../history/fault-kinds.js';
 import type { Conditions } from '../../history/header.js';
 import { parseDuration } from '../../hosts/node-api/duration.js';
 import { integerIn } from '../../hosts/node-api/random.js';
-import { type Fault, FaultError, type FaultTargets, type UnsupportedHosts } from '../../run/faults/fault.js';
-import { findGeneratorRefusals, resolveFaultEntry } from '../../run/faults/host-support.js';
-import { lessThanAThird } from '../../run/faults/partition-shapes.js';
+import { type Fault, FaultError, type FaultTargets, type UnsupportedHosts } from '../../system/faults/fault.js';
+import { findGeneratorRefusals, resolveFaultEntry } from '../../system/faults/host-support.js';
+import { lessThanAThird } from '../../system/faults/partition-shapes.js';
 
 interface NemesisOptions {
   /** The name of the fault to inject. */

@@ -1,4 +1,4 @@
-import { parseFindingId } from '../../../checkers/core/finding-id.js';
+import { parseFindingId } from '../../../checkers/base/finding-id.js';
 import {
   ensureSystemName,
   ensureTimersAdvance,

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
-import { isBlocking } from '../../../checkers/core/obligations/obligation.js';
+import { isBlocking } from '../../../checkers/base/obligation.js';
 import { type CheckSelection, selectChecks } from '../../app/check-selection.js';
 import { EXIT } from '../../app/exit-code.js';
 import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.js';
@@ -24,9 +24,9 @@ import { readLogHead } from '../../history/logs/source.js';
 import { quoteShellWord, stringifySafely } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
 import type { CheckOverrides } from '../../run/check-run.js';
-import { didYouMean } from '../../support/did-you-mean.js';
-import { pluralize } from '../../support/pluralize.js';
-import { replaceFile } from '../../support/replace-file.js';
+import { replaceFile } from '../../support/files/replace-file.js';
+import { didYouMean } from '../../support/text/did-you-mean.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import { type MutantResult, rulesNeverViolated, runSystemMutants } from './run-mutants.js';
 import { type MutationReport, runHistoryMutations } from './run-mutations.js';
 import {

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import { violatedRules } from '../../../checkers/core/expected-verdict.js';
-import type { System } from '../../banks/system/system.js';
+import { violatedRules } from '../../../checkers/verdict/expected-verdict.js';
 import { openScenario } from '../../run/open-scenario.js';
 import { checkInSimulation } from '../../run/simulate-in-memory.js';
 import { withSeed } from '../../scenario/overrides.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
+import type { System } from '../../system/system.js';
 
 /** The result of running one mutant on several seeds. The field names appear in `selftest --json`. */
 export interface MutantResult {

@@ -1,4 +1,4 @@
-import { runCheckers } from '../../../checkers/core/run-checkers.js';
+import { runCheckers } from '../../../checkers/verdict/run-checkers.js';
 import { withCheckerSilenced } from '../../../test/support/selftest/silence-checker.js';
 import { SYSTEMS } from '../../banks/registry.js';
 import type { EventLine } from '../../history/event.js';

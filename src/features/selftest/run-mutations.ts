@@ -1,5 +1,5 @@
-import { runCheckers } from '../../../checkers/core/run-checkers.js';
-import type { Verdict } from '../../../checkers/core/verdict.js';
+import type { Verdict } from '../../../checkers/base/verdict.js';
+import { runCheckers } from '../../../checkers/verdict/run-checkers.js';
 import type { CheckRequest, SystemSpec } from '../../history/header.js';
 import type { History } from '../../history/history.js';
 import { parseHistory } from '../../history/io/read.js';

@@ -6,8 +6,8 @@ import { builtInLauncher, type CommandRun, type Launch, type Launcher } from '..
 import { builtInProgram, userCommandsOf } from '../../run/user-programs.js';
 import { udpGuaranteesOf } from '../../scenario/conditions.js';
 import type { PlannedNode, Scenario } from '../../scenario/scenario.js';
-import { isWasmFile } from '../../support/executable-check.js';
-import { parseGoRunCommand } from '../../support/go-command.js';
+import { isWasmFile } from '../../support/processes/executable-check.js';
+import { parseGoRunCommand } from '../../support/processes/go-command.js';
 import { createLinkCommandFactory, createNativeLinkCommand } from './lockstep/environment.js';
 import { performHosted } from './lockstep/hosted/hosted-work.js';
 import { withHostedNodes } from './lockstep/hosted/hosting.js';

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { listFindingIds } from '../../../checkers/core/finding-id.js';
-import { concludeIncomplete } from '../../../checkers/core/obligations/conclude.js';
+import { listFindingIds } from '../../../checkers/base/finding-id.js';
+import { concludeIncomplete } from '../../../checkers/verdict/obligations/conclude.js';
 import type { AppContext } from '../../app/context.js';
 import { createProgramPreparer } from '../../app/run/launcher-fallback.js';
 import type { PendingRun, PerformedRun, Performer, PerformRun, RunSharing } from '../../app/run/performer.js';

@@ -6,7 +6,7 @@ import { UsageError } from '../../app/usage-error.js';
 import type { AddCommand } from '../../cli/command.js';
 import { collectFlagValues } from '../../cli/command-extension.js';
 import { type CliConsole, createNotifier, createProgressLine } from '../../cli/console.js';
-import { pluralize } from '../../support/pluralize.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import { admitRuns } from './conformance/admit-runs.js';
 import { checkWorkerPrograms, type WorkerPrograms } from './job/admit-job.js';
 import { connectToQueue, type QueueConnection } from './queue/connection.js';

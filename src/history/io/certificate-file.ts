@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ErrorObject } from 'ajv';
+import { createAjv } from '../../support/data/schema-fast-path.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
-import { createAjv } from '../../support/schema-fast-path.js';
 import type { CertificateFile } from '../certificate.js';
 import { parseExactJson } from '../json/exact-json.js';
 import { describeSchemaError } from './schema-error.js';

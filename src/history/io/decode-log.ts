@@ -1,5 +1,5 @@
 import { constants } from 'node:buffer';
-import { NotTextError, toUtf8 } from '../../support/plain-text.js';
+import { NotTextError, toUtf8 } from '../../support/text/plain-text.js';
 import { HistoryError } from './errors.js';
 
 const LF = 10;

@@ -1,8 +1,8 @@
 import { closeSync, openSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
-import { isUtf16, SAVE_AS_TEXT_HINT } from '../../support/plain-text.js';
-import { formatByteLimit } from '../../support/read-bounded.js';
+import { formatByteLimit } from '../../support/files/read-bounded.js';
+import { isUtf16, SAVE_AS_TEXT_HINT } from '../../support/text/plain-text.js';
 import type { History } from '../history.js';
 import { createTextStore } from './builder/text-store.js';
 import { type ByteSource, createFileSource, createMemorySource, readAllBytes, readFirstBytes } from './byte-source.js';

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
 import { stringifyExactJson } from '../../support/exact-numbers.js';
-import { openReplacement, type Replacement } from '../../support/replace-file.js';
+import { openReplacement, type Replacement } from '../../support/files/replace-file.js';
 import type { Header } from '../header.js';
 import { formatCheckpointPrefix, formatCrcSuffix } from './checkpoint.js';
 import { findCheckpointBlock } from './parser/blocks.js';

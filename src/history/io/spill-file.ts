@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { closeSync, readSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { openUnnamedFile } from '../../support/unnamed-file.js';
+import { openUnnamedFile } from '../../support/files/unnamed-file.js';
 import type { ChunkSpill } from './builder/text-store.js';
 
 /** The number of chunks that stay in memory after they have been read back. */

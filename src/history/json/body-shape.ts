@@ -1,4 +1,4 @@
-import { compileUserPattern, type UserPattern } from '../../support/user-pattern.js';
+import { compileUserPattern, type UserPattern } from '../../support/patterns/user-pattern.js';
 import {
   encodeKeys,
   indexOfName,

@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, openSync } from 'node:fs';
-import { decodeLossily } from '../../support/plain-text.js';
-import { formatByteLimit, readInChunks } from '../../support/read-bounded.js';
+import { formatByteLimit, readInChunks } from '../../support/files/read-bounded.js';
+import { decodeLossily } from '../../support/text/plain-text.js';
 import {
   type ByteSource,
   createFileSource,

@@ -1,6 +1,6 @@
 import { ID_PATTERN } from '../../history/event.js';
-import { MAX_PAYLOAD } from '../../run/relay/payload.js';
-import type { OrderClaims } from '../../run/relay/publication.js';
+import { MAX_PAYLOAD } from '../payload.js';
+import type { OrderClaims } from '../publication.js';
 
 /** The optional batch form of the node protocol, which specs/README.md specifies under "Batches". */
 

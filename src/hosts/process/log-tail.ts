@@ -1,4 +1,4 @@
-import { findUnfinishedTrace } from '../../support/stack-traces.js';
+import { findUnfinishedTrace } from '../../support/text/stack-traces.js';
 
 /** How much of the end of a log is quoted in messages. */
 const TAIL_LENGTH = 2048;

@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NatsCredentials } from '../../nats/client.js';
 import { eventSubject, inSubject, outSubject } from '../../nats/subjects.js';
-import { addSecrets } from '../../support/redact.js';
+import { addSecrets } from '../../support/secrets/redact.js';
 import type { ExitStatus } from '../host.js';
 import { type NodeProcess, startProcess } from './node-process.js';
 

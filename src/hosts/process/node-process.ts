@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
-import { watchChild } from '../../support/child-processes.js';
-import { guardGroup, releaseGroup, signalGroup } from '../../support/process-groups.js';
+import { watchChild } from '../../support/processes/child-processes.js';
+import { guardGroup, releaseGroup, signalGroup } from '../../support/processes/process-groups.js';
 import type { ExitStatus } from '../host.js';
 import { createOutputFile } from './output-file.js';
 import { spawnWithPipes } from './pipes.js';

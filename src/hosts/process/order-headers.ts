@@ -1,5 +1,5 @@
 import { type EncodedHeaders, encodeHeaders, headerText, type NatsMessage } from '../../nats/client.js';
-import type { OrderClaims } from '../../run/relay/publication.js';
+import type { OrderClaims } from '../publication.js';
 
 /** The NATS headers that carry order evidence. A node receives `Ts-Delivery` and sends `Ts-Seq` and `Ts-Seen`. */
 

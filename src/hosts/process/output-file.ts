@@ -1,7 +1,7 @@
 import { closeSync, openSync, writeFileSync, writeSync } from 'node:fs';
 import type { Readable } from 'node:stream';
-import { createMasker, listSecrets } from '../../support/redact.js';
-import { createStreamRedactor } from '../../support/redact-bytes.js';
+import { createMasker, listSecrets } from '../../support/secrets/redact.js';
+import { createStreamRedactor } from '../../support/secrets/redact-bytes.js';
 import { createBoundedLog } from './bounded-log.js';
 import { createLineTimes, lineTimesPath } from './line-times.js';
 import { createLogWindow, quoteLogTail } from './log-tail.js';

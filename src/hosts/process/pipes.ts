@@ -3,7 +3,7 @@ import { closeSync, constants, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { utilityOptions } from '../../support/child-processes.js';
+import { utilityOptions } from '../../support/processes/child-processes.js';
 
 /** The two ends of a FIFO, in blocking mode. */
 interface Fifo {

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import type { Broker } from '../../nats/broker.js';
-import { inheritForNode } from '../../support/inherited-variables.js';
-import { maskSecretsInFolder } from '../../support/redact-bytes.js';
+import { inheritForNode } from '../../support/processes/inherited-variables.js';
+import { maskSecretsInFolder } from '../../support/secrets/redact-bytes.js';
 import type { Host, HostListener } from '../host.js';
 import { payloadBytes } from '../node-api/envelope.js';
 import { usesStdio } from '../node-api/transport.js';

@@ -1,10 +1,10 @@
 import type { LazyJson } from '../../history/json/lazy-json.js';
 import type { RecordedStall } from '../../history/stall-events.js';
-import type { OrderClaims } from '../../run/relay/publication.js';
 import type { ExitStatus } from '../host.js';
 import type { Envelope } from '../node-api/envelope.js';
 import type { Timer } from '../node-api/program.js';
 import type { LinkStalls } from '../node-api/stalls.js';
+import type { OrderClaims } from '../publication.js';
 import type { SimulatedClock } from './clock.js';
 import type { SimulatedDisk } from './disk.js';
 

@@ -1,4 +1,4 @@
-import { SystemFileError } from '../../run/clients/system-file-error.js';
+import { SystemFileError } from '../../support/user-code/system-file-error.js';
 import type { PendingTimer } from '../host.js';
 import { integerIn, keyedRandom } from '../node-api/random.js';
 import type { EventQueue } from './event-queue.js';

@@ -1,7 +1,7 @@
 import { ID_PATTERN } from '../../history/event.js';
 import { formatOutputLineWhy } from '../../history/recorded-why.js';
-import { scanPayload } from '../../run/relay/payload.js';
-import { type OrderClaims, readdress } from '../../run/relay/publication.js';
+import { scanPayload } from '../payload.js';
+import { type OrderClaims, readdress } from '../publication.js';
 
 /** A line of a node's stdout. It is a message if it has `to`, and otherwise a local event, `order.malformed` or `order.oversized`. */
 export interface OutputLine {

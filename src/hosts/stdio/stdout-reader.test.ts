@@ -1,4 +1,4 @@
-import { MAX_PAYLOAD } from '../../run/relay/payload.js';
+import { MAX_PAYLOAD } from '../payload.js';
 import { formatInputLine } from './input-line.js';
 import { createStdoutReader } from './stdout-reader.js';
 

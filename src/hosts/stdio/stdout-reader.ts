@@ -1,4 +1,4 @@
-import { MAX_PAYLOAD } from '../../run/relay/payload.js';
+import { MAX_PAYLOAD } from '../payload.js';
 import { type OutputLine, parseOutputLine, quoteLine } from './output-line.js';
 
 /** Turns what an incarnation writes to stdout into messages and local events, in real time and in the simulator. */

@@ -3,13 +3,13 @@
  * it, it appears once, with the command that repeats the first of them.
  */
 
-import { findingIdOf, ruleOfFinding } from '../../../checkers/core/finding-id.js';
-import { mayFollowFrom } from '../../../checkers/core/violation-order.js';
+import { findingIdOf, ruleOfFinding } from '../../../checkers/base/finding-id.js';
+import { mayFollowFrom } from '../../../checkers/base/violation-order.js';
 import { maskReportText } from '../../history/output-masking.js';
 import { groupByKey } from '../../support/collections.js';
-import { truncateText } from '../../support/format-text.js';
-import { pluralize } from '../../support/pluralize.js';
 import { fileOfScenarioPath } from '../../support/scenario-path.js';
+import { truncateText } from '../../support/text/format-text.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import { escapeTerminalData } from '../escape.js';
 import { deriveReportOutcome } from '../outcome.js';
 import { formatSeedSuffix, formatUnmetExpectation, type Report, reportTitle, rerunCommandOf } from '../report.js';

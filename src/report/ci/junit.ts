@@ -1,10 +1,10 @@
-import { violatedRules } from '../../../checkers/core/expected-verdict.js';
-import { findingIdOf } from '../../../checkers/core/finding-id.js';
-import type { Verdict } from '../../../checkers/core/verdict.js';
-import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
+import { findingIdOf } from '../../../checkers/base/finding-id.js';
+import type { Verdict } from '../../../checkers/base/verdict.js';
+import { violationsInReportOrder } from '../../../checkers/base/violation-order.js';
+import { violatedRules } from '../../../checkers/verdict/expected-verdict.js';
 import { maskReportText } from '../../history/output-masking.js';
-import { pluralize } from '../../support/pluralize.js';
 import { fileOfScenarioPath } from '../../support/scenario-path.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import { escapeXml, escapeXmlData } from '../escape.js';
 import { deriveReportOutcome } from '../outcome.js';
 import {

@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module';
 import { maskReportText } from '../../history/output-masking.js';
-import { pluralize } from '../../support/pluralize.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import { escapeTerminalData } from '../escape.js';
 import { deriveReportOutcome, type ReportOutcome } from '../outcome.js';
 import { formatSeedSuffix, mergeSections, type Report, reportTitle } from '../report.js';

@@ -1,11 +1,11 @@
-import { rowsOfKind as eventsOfKind } from '../../../checkers/analysis/event-index.js';
-import { oncePerHistory } from '../../../checkers/analysis/once-per-history.js';
+import { oncePerHistory } from '../../../checkers/base/once-per-history.js';
+import { rowsOfKind as eventsOfKind } from '../../../checkers/evidence/events/event-index.js';
 import { NODE_KINDS } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import { readMemberLoss } from '../../history/member-losses.js';
 import { getOrCreate } from '../../support/collections.js';
-import { truncateText } from '../../support/format-text.js';
-import { pluralize } from '../../support/pluralize.js';
+import { truncateText } from '../../support/text/format-text.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import { escapeTerminal } from '../escape.js';
 import { describeFaultEvent } from './fault-label.js';
 import { kindNameAt } from './messages.js';

@@ -1,6 +1,6 @@
-import { oncePerHistory } from '../../../checkers/analysis/once-per-history.js';
-import { isMessageTargeted, isSendTrigger } from '../../../checkers/core/exercise/fault-touch.js';
-import { faultInstancesOf } from '../../../checkers/core/exercise/faults.js';
+import { oncePerHistory } from '../../../checkers/base/once-per-history.js';
+import { faultInstancesOf } from '../../../checkers/evidence/faults/fault-impact.js';
+import { isMessageTargeted, isSendTrigger } from '../../../checkers/evidence/faults/fault-touch.js';
 import type { History } from '../../history/history.js';
 import { findFirstIndex } from '../../support/numbers.js';
 import { findSendOutcome, kindNameAt } from './messages.js';

@@ -1,4 +1,4 @@
-import { askedMembersOf } from '../../../checkers/analysis/asked-members.js';
+import { askedMembersOf } from '../../../checkers/evidence/members/asked-members.js';
 import type { History } from '../../history/history.js';
 import { findDelay } from './delays.js';
 import type { Focus } from './event-label.js';

@@ -2,7 +2,7 @@ import { describeExitCause } from '../../../checkers/more/protocol/exit-summary.
 import { ASKED_MEMBER, HTTP_STATUS, THROWN, TIMED_OUT, UNMATCHED, WHOLE_RESULT } from '../../history/event.js';
 import { describeLostReply, readLostReply } from '../../history/lost-replies.js';
 import { isExactNumber, isJsonContainer } from '../../support/exact-numbers.js';
-import { truncateText } from '../../support/format-text.js';
+import { truncateText } from '../../support/text/format-text.js';
 import type { DescribableHistory } from '../describe-event.js';
 import { describeStallEvent } from '../describe-event.js';
 import { escapeTerminal } from '../escape.js';

@@ -1,9 +1,9 @@
-import type { Verdict, Violation } from '../../../checkers/core/verdict.js';
+import type { Verdict, Violation } from '../../../checkers/base/verdict.js';
 import type { CapturedTraffic } from '../../history/exchange.js';
 import type { History } from '../../history/history.js';
 import { nemesisLogOf } from '../../history/nemesis-log.js';
 import { getOrCreate } from '../../support/collections.js';
-import { truncateText } from '../../support/format-text.js';
+import { truncateText } from '../../support/text/format-text.js';
 import { escapeTerminal } from '../escape.js';
 import { hasRealTimes } from '../event-times.js';
 import { findExplainerJob, type Narration, type RunRecord } from '../explainer.js';

@@ -1,4 +1,4 @@
-import { oncePerHistory } from '../../../checkers/analysis/once-per-history.js';
+import { oncePerHistory } from '../../../checkers/base/once-per-history.js';
 import { findFaultKind, isFaultGenerator } from '../../history/fault-kinds.js';
 import type { History } from '../../history/history.js';
 import { traitsOf } from '../../history/traits.js';

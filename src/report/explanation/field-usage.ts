@@ -1,5 +1,5 @@
-import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
-import { oncePerHistory } from '../../../checkers/analysis/once-per-history.js';
+import { oncePerHistory } from '../../../checkers/base/once-per-history.js';
+import { rowsOfKind } from '../../../checkers/evidence/events/event-index.js';
 import type { History } from '../../history/history.js';
 import { getOrCreate } from '../../support/collections.js';
 import { isBetweenNodes } from './messages.js';

@@ -1,4 +1,4 @@
-import type { Violation } from '../../../checkers/core/verdict.js';
+import type { Violation } from '../../../checkers/base/verdict.js';
 import { formatAccount } from '../../history/account-names.js';
 import type { History } from '../../history/history.js';
 import { witnessRowsOf } from '../violations.js';

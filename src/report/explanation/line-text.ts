@@ -1,6 +1,6 @@
-import type { ViolationStep } from '../../../checkers/core/verdict.js';
+import type { ViolationStep } from '../../../checkers/base/verdict.js';
 import type { History } from '../../history/history.js';
-import { truncateText } from '../../support/format-text.js';
+import { truncateText } from '../../support/text/format-text.js';
 import { hasRealTimes } from '../event-times.js';
 import { formatElapsed } from '../format.js';
 import { describeDiskAtCrash, describeDiskBefore } from './crash-label.js';

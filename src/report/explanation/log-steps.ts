@@ -1,10 +1,10 @@
-import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
-import type { Violation } from '../../../checkers/core/verdict.js';
+import type { Violation } from '../../../checkers/base/verdict.js';
+import { rowsOfKind } from '../../../checkers/evidence/events/event-index.js';
 import type { History } from '../../history/history.js';
 import { parseExactJson } from '../../history/json/exact-json.js';
 import { KILL_MARKER } from '../../history/member-losses.js';
 import { traitsOf } from '../../history/traits.js';
-import { collapseRepeats, truncateText } from '../../support/format-text.js';
+import { collapseRepeats, truncateText } from '../../support/text/format-text.js';
 import { cleanLogLine, LOG_ROUNDING_NS, NODE_CRASH_FOOTER, type NodeLog, startsMessage } from '../node-log.js';
 import { witnessRowsOf } from '../violations.js';
 import { findCarrier, findTrigger, isBetweenNodes, kindNameAt } from './messages.js';

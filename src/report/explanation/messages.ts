@@ -1,6 +1,6 @@
-import { consumptionOf, findHandledDelivery } from '../../../checkers/analysis/consumption.js';
-import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
-import { oncePerHistory } from '../../../checkers/analysis/once-per-history.js';
+import { oncePerHistory } from '../../../checkers/base/once-per-history.js';
+import { consumptionOf, findHandledDelivery } from '../../../checkers/evidence/events/consumption.js';
+import { rowsOfKind } from '../../../checkers/evidence/events/event-index.js';
 import type { History } from '../../history/history.js';
 import { getOrCreate } from '../../support/collections.js';
 import { type Focus, labelEvent } from './event-label.js';

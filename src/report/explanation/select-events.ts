@@ -1,5 +1,5 @@
-import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
-import type { Violation } from '../../../checkers/core/verdict.js';
+import type { Violation } from '../../../checkers/base/verdict.js';
+import { rowsOfKind } from '../../../checkers/evidence/events/event-index.js';
 import type { History } from '../../history/history.js';
 import { traitsOf } from '../../history/traits.js';
 import type { NumberedViolation } from '../violations.js';

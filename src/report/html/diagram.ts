@@ -1,10 +1,10 @@
-import type { ViolationStep } from '../../../checkers/core/verdict.js';
+import type { ViolationStep } from '../../../checkers/base/verdict.js';
 import type { CapturedTraffic, TrafficExchange } from '../../history/exchange.js';
 import type { History } from '../../history/history.js';
 import { listServers } from '../../history/member-lists.js';
 import { nemesisLogOf } from '../../history/nemesis-log.js';
-import { truncateText } from '../../support/format-text.js';
-import { formatThousands, pluralize } from '../../support/pluralize.js';
+import { truncateText } from '../../support/text/format-text.js';
+import { formatThousands, pluralize } from '../../support/text/pluralize.js';
 import { eventActor } from '../describe-event.js';
 import { escapeTerminal, escapeXml } from '../escape.js';
 import { hasRealTimes } from '../event-times.js';

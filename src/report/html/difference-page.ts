@@ -1,5 +1,5 @@
 import type { History } from '../../history/history.js';
-import { pluralize } from '../../support/pluralize.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import { describeEvent } from '../describe-event.js';
 import { escapeXml } from '../escape.js';
 import type { HistoryDifference } from '../first-difference.js';

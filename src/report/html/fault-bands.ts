@@ -1,9 +1,9 @@
-import { oncePerHistory } from '../../../checkers/analysis/once-per-history.js';
+import { oncePerHistory } from '../../../checkers/base/once-per-history.js';
 import { findFaultKind } from '../../history/fault-kinds.js';
 import type { History } from '../../history/history.js';
 import { nemesisLogOf } from '../../history/nemesis-log.js';
-import { truncateText } from '../../support/format-text.js';
-import { formatThousands } from '../../support/pluralize.js';
+import { truncateText } from '../../support/text/format-text.js';
+import { formatThousands } from '../../support/text/pluralize.js';
 import { escapeTerminal } from '../escape.js';
 import { describeFaultEvent, labelFault } from '../explanation/fault-label.js';
 import { faultSpansOf } from '../explanation/faults.js';

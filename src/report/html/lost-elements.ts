@@ -1,7 +1,7 @@
-import { findFinalPhase } from '../../../checkers/analysis/workloads/final-phase.js';
-import { workloadOf } from '../../../checkers/analysis/workloads/objects.js';
-import type { Verdict, Violation } from '../../../checkers/core/verdict.js';
-import { indexElements } from '../../../checkers/more/set/elements.js';
+import type { Verdict, Violation } from '../../../checkers/base/verdict.js';
+import { findFinalPhase } from '../../../checkers/evidence/workloads/final-phase.js';
+import { workloadOf } from '../../../checkers/evidence/workloads/objects.js';
+import { indexElements } from '../../../checkers/evidence/workloads/set-elements.js';
 import type { History } from '../../history/history.js';
 
 /** The rules whose violations each name one acknowledged write. */

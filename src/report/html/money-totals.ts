@@ -1,4 +1,4 @@
-import { type ReportedPosting, reportedPostingsOf } from '../../../checkers/analysis/postings.js';
+import { type ReportedPosting, reportedPostingsOf } from '../../../checkers/evidence/bank/postings.js';
 import type { History } from '../../history/history.js';
 import { addIfAbsent, groupByKey } from '../../support/collections.js';
 import { sum } from '../../support/numbers.js';

@@ -1,4 +1,4 @@
-import { formatThousands, pluralize } from '../../support/pluralize.js';
+import { formatThousands, pluralize } from '../../support/text/pluralize.js';
 import type { ReportOutcome } from '../outcome.js';
 import { type OverviewEntry, type OverviewRow, overviewGroupKey } from './overview-entry.js';
 import type { FailedRequirement } from './requirement-list.js';

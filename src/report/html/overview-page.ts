@@ -1,8 +1,8 @@
-import { ruleOfFinding } from '../../../checkers/core/finding-id.js';
+import { ruleOfFinding } from '../../../checkers/base/finding-id.js';
 import { CHECKERS } from '../../../checkers/registry.js';
 import { groupByKey } from '../../support/collections.js';
-import { truncateText } from '../../support/format-text.js';
-import { formatThousands } from '../../support/pluralize.js';
+import { truncateText } from '../../support/text/format-text.js';
+import { formatThousands } from '../../support/text/pluralize.js';
 import { escapeXml, escapeXmlData } from '../escape.js';
 import { OUTCOME_LABELS } from '../outcome.js';
 import { renderHtmlDocument } from './document.js';

@@ -1,6 +1,6 @@
-import { findingIdOf } from '../../../checkers/core/finding-id.js';
-import type { Violation } from '../../../checkers/core/verdict.js';
-import { sortByOccurrence } from '../../../checkers/core/violation-order.js';
+import { findingIdOf } from '../../../checkers/base/finding-id.js';
+import type { Violation } from '../../../checkers/base/verdict.js';
+import { sortByOccurrence } from '../../../checkers/base/violation-order.js';
 import type { CapturedTraffic } from '../../history/exchange.js';
 import { createHappensBefore } from '../../history/happens-before.js';
 import type { History } from '../../history/history.js';

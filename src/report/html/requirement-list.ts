@@ -1,4 +1,4 @@
-import { pluralize } from '../../support/pluralize.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import { escapeXml, escapeXmlData } from '../escape.js';
 import type { RequirementResult } from '../requirements.js';
 

@@ -1,7 +1,7 @@
-import type { Verdict } from '../../../checkers/core/verdict.js';
+import type { Verdict } from '../../../checkers/base/verdict.js';
 import type { History } from '../../history/history.js';
 import { listServers } from '../../history/member-lists.js';
-import { formatThousands } from '../../support/pluralize.js';
+import { formatThousands } from '../../support/text/pluralize.js';
 import { hasRealTimes } from '../event-times.js';
 import { formatElapsed } from '../format.js';
 import { findAxisBreaks } from './broken-axis.js';

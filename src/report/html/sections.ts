@@ -1,8 +1,8 @@
-import { findingIdOf } from '../../../checkers/core/finding-id.js';
-import type { Verdict, Violation } from '../../../checkers/core/verdict.js';
+import { findingIdOf } from '../../../checkers/base/finding-id.js';
+import type { Verdict, Violation } from '../../../checkers/base/verdict.js';
 import type { CapturedTraffic } from '../../history/exchange.js';
 import type { History } from '../../history/history.js';
-import { formatThousands, pluralize } from '../../support/pluralize.js';
+import { formatThousands, pluralize } from '../../support/text/pluralize.js';
 import { escapeXml } from '../escape.js';
 import { explainViolation } from '../explanation/explain.js';
 import { kindNameAt } from '../explanation/messages.js';

@@ -1,6 +1,6 @@
 import { getOrCreate } from '../../support/collections.js';
-import { truncateText } from '../../support/format-text.js';
-import { formatThousands } from '../../support/pluralize.js';
+import { truncateText } from '../../support/text/format-text.js';
+import { formatThousands } from '../../support/text/pluralize.js';
 import { escapeXml } from '../escape.js';
 import { type AxisBreak, measureUnbroken, placeOnAxis } from './broken-axis.js';
 import { type ChartScale, createLinearScale } from './chart-scale.js';

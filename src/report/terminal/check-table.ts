@@ -1,11 +1,11 @@
-import { listMissingEvidence } from '../../../checkers/core/obligations/checks.js';
-import type { UncheckedRule, Verdict } from '../../../checkers/core/verdict.js';
+import type { UncheckedRule, Verdict } from '../../../checkers/base/verdict.js';
 import { formatFinalTotal } from '../../../checkers/money-conservation/total.js';
+import { listMissingEvidence } from '../../../checkers/verdict/obligations/checks.js';
 import type { History } from '../../history/history.js';
 import { groupByKey } from '../../support/collections.js';
-import { displayWidth, padToWidth } from '../../support/display-width.js';
-import { joinWithAnd } from '../../support/format-text.js';
-import { pluralize } from '../../support/pluralize.js';
+import { displayWidth, padToWidth } from '../../support/text/display-width.js';
+import { joinWithAnd } from '../../support/text/format-text.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import { escapeTerminal } from '../escape.js';
 import { formatCounter } from '../format.js';
 import type { Report } from '../report.js';

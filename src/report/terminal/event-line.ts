@@ -1,5 +1,5 @@
 import type { History } from '../../history/history.js';
-import { displayWidth, padToWidth, truncateToWidth } from '../../support/display-width.js';
+import { displayWidth, padToWidth, truncateToWidth } from '../../support/text/display-width.js';
 import { describeEvent, eventActor } from '../describe-event.js';
 import { escapeTerminal } from '../escape.js';
 import { hasRealTimes } from '../event-times.js';

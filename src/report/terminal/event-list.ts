@@ -1,5 +1,5 @@
-import { findingIdOf } from '../../../checkers/core/finding-id.js';
-import type { Violation } from '../../../checkers/core/verdict.js';
+import { findingIdOf } from '../../../checkers/base/finding-id.js';
+import type { Violation } from '../../../checkers/base/verdict.js';
 import { NODE_KINDS } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import { clipWireText } from '../../history/secret-fields.js';

@@ -1,5 +1,5 @@
-import type { RunExercise } from '../../../checkers/core/exercise/exercise.js';
-import { formatThousands, pluralize } from '../../support/pluralize.js';
+import type { RunExercise } from '../../../checkers/evidence/exercise/exercise.js';
+import { formatThousands, pluralize } from '../../support/text/pluralize.js';
 
 /** Formats what a run exercised, or returns undefined if it had no operations. The line is not escaped. */
 export function formatExerciseLine(exercise: RunExercise): string | undefined {

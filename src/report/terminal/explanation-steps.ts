@@ -1,6 +1,6 @@
-import { displayWidth, padToWidth } from '../../support/display-width.js';
-import { truncateText } from '../../support/format-text.js';
-import { pluralize } from '../../support/pluralize.js';
+import { displayWidth, padToWidth } from '../../support/text/display-width.js';
+import { truncateText } from '../../support/text/format-text.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import { escapeTerminal } from '../escape.js';
 import { type ExplanationStep, formatStepText, isExplainedByTraffic, RELEVANCE } from '../explanation/step.js';
 import { formatMilliseconds, formatTimestamp } from '../format.js';

@@ -1,4 +1,4 @@
-import { findingIdOf } from '../../../checkers/core/finding-id.js';
+import { findingIdOf } from '../../../checkers/base/finding-id.js';
 import type { History } from '../../history/history.js';
 import { escapeTerminal } from '../escape.js';
 import { formatDetailLines } from '../explainer.js';

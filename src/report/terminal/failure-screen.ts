@@ -1,4 +1,4 @@
-import { displayWidth, truncateToWidth } from '../../support/display-width.js';
+import { displayWidth, truncateToWidth } from '../../support/text/display-width.js';
 import { escapeTerminal, quoteShellWord } from '../escape.js';
 import { type ExplanationStep, isExplainedByTraffic } from '../explanation/step.js';
 import { formatRelevantSteps } from './explanation-steps.js';

@@ -1,8 +1,8 @@
-import { findingIdOf } from '../../../checkers/core/finding-id.js';
-import type { Verdict } from '../../../checkers/core/verdict.js';
+import { findingIdOf } from '../../../checkers/base/finding-id.js';
+import type { Verdict } from '../../../checkers/base/verdict.js';
 import type { History } from '../../history/history.js';
-import { joinWithAnd } from '../../support/format-text.js';
-import { pluralize } from '../../support/pluralize.js';
+import { joinWithAnd } from '../../support/text/format-text.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import { escapeTerminal, quoteShellWord } from '../escape.js';
 import { countViolations, firstViolationPerRule } from '../violations.js';
 import { PLAIN_LAYOUT, type TextLayout, wrapText } from './layout.js';

@@ -1,4 +1,4 @@
-import { displayWidth, truncateToWidth } from '../../support/display-width.js';
+import { displayWidth, truncateToWidth } from '../../support/text/display-width.js';
 import { escapeTerminal } from '../escape.js';
 import { NO_COLORS, type Palette } from './palette.js';
 

@@ -1,7 +1,7 @@
-import { type OutcomeCounts, reportedStatisticsOf } from '../../../checkers/analysis/maelstrom-statistics.js';
+import { type OutcomeCounts, reportedStatisticsOf } from '../../../checkers/evidence/workloads/maelstrom-statistics.js';
 import type { History } from '../../history/history.js';
 import { traitsOf } from '../../history/traits.js';
-import { formatThousands } from '../../support/pluralize.js';
+import { formatThousands } from '../../support/text/pluralize.js';
 
 /** Formats Maelstrom's statistics, or nothing if they do not apply to the history. The lines are not escaped. */
 export function formatMaelstromSummary(history: History): string[] {

@@ -1,7 +1,7 @@
-import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../../../checkers/analysis/operations.js';
+import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../../../checkers/evidence/calls/operations.js';
 import type { History } from '../../history/history.js';
 import { findReshardings } from '../../history/reshardings.js';
-import { formatThousands, pluralize } from '../../support/pluralize.js';
+import { formatThousands, pluralize } from '../../support/text/pluralize.js';
 
 const MAX_LISTED_ROUTES = 6;
 

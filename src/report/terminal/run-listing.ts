@@ -1,7 +1,7 @@
 import type { CapturedTraffic } from '../../history/exchange.js';
 import type { History } from '../../history/history.js';
-import { displayWidth, padToWidth, truncateToWidth } from '../../support/display-width.js';
-import { pluralize } from '../../support/pluralize.js';
+import { displayWidth, padToWidth, truncateToWidth } from '../../support/text/display-width.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import { escapeTerminal } from '../escape.js';
 import { formatExchange, nameMachine } from '../exchange-text.js';
 import { findExplainerJob } from '../explainer.js';

@@ -1,6 +1,6 @@
 import type { History } from '../../history/history.js';
 import { readStallEvents, type StallEvent } from '../../history/stall-events.js';
-import { pluralize } from '../../support/pluralize.js';
+import { pluralize } from '../../support/text/pluralize.js';
 
 /** Most random stalls have nothing to do with the failure, so their lines are listed only if there are few. */
 const MAX_RANDOM_LINES = 3;

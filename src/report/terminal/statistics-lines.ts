@@ -1,8 +1,8 @@
-import { memberExecutablesOf } from '../../../checkers/analysis/member-events.js';
+import { memberExecutablesOf } from '../../../checkers/evidence/members/member-events.js';
 import { formatAccount } from '../../history/account-names.js';
 import type { History } from '../../history/history.js';
 import { traitsOf } from '../../history/traits.js';
-import { formatThousands, pluralize } from '../../support/pluralize.js';
+import { formatThousands, pluralize } from '../../support/text/pluralize.js';
 import { escapeTerminal } from '../escape.js';
 import { formatElapsed } from '../format.js';
 import { computeHistoryStatistics } from '../statistics.js';

@@ -3,9 +3,9 @@ import type { NewEvent } from '../../history/event.js';
 import { createLazyJson } from '../../history/json/lazy-json.js';
 import type { Body } from '../../hosts/node-api/message.js';
 import { createEventQueue } from '../../hosts/sim/event-queue.js';
+import type { ClientOperation } from '../../system/clients/operation.js';
+import type { OperationCompletion } from '../../system/clients/session.js';
 import { createClientProcess } from './client-process.js';
-import type { ClientOperation } from './operation.js';
-import type { OperationCompletion } from './session.js';
 
 const pay: ClientOperation = {
   says: 'pays',

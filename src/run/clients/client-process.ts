@@ -4,7 +4,7 @@ import { createLazyJson } from '../../history/json/lazy-json.js';
 import { formatErrorCodeWhy, WHY_TIMEOUT } from '../../history/recorded-why.js';
 import type { Body } from '../../hosts/node-api/message.js';
 import type { Timer } from '../../hosts/node-api/program.js';
-import { type ClientContext, stringifyAccounts } from './operation.js';
+import { type ClientContext, stringifyAccounts } from '../../system/clients/operation.js';
 import {
   type ClientSession,
   firstTransactionId,
@@ -12,7 +12,7 @@ import {
   type OperationCompletion,
   type OperationRequest,
   startCoroutine,
-} from './session.js';
+} from '../../system/clients/session.js';
 
 /**
  * The harness's side of a client that runs as the user's own program. The harness sends it `invoke`; the process contacts

@@ -9,7 +9,7 @@ import {
   unwrapResult,
 } from '../../history/references.js';
 import { addIfAbsent, getOrCreate, groupByKey } from '../../support/collections.js';
-import type { OperationCompletion, OperationRequest } from './session.js';
+import type { OperationCompletion, OperationRequest } from '../../system/clients/session.js';
 
 /** The successful results of one run, from which references get their values. */
 export interface EarlierResults {

@@ -1,6 +1,6 @@
 import { isHarnessRead, RAW_BODY_FIELD } from '../../history/raw-requests.js';
 import type { Body } from '../../hosts/node-api/message.js';
-import type { SingleRequestOperation } from './operation.js';
+import type { SingleRequestOperation } from '../../system/clients/operation.js';
 
 /** Builds the operation of a `raw` step. Its reply is no result for the checkers, because the request may have been invalid. */
 export function createRawOperation(body: Body): SingleRequestOperation {

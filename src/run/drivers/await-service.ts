@@ -6,7 +6,7 @@
  * time again as they took.
  */
 
-import type { ReplyClass } from '../../../checkers/analysis/classify-reply.js';
+import type { ReplyClass } from '../../../checkers/evidence/calls/classify-reply.js';
 import { probeClientOf } from '../../history/event.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
 import type { DriverContext } from './driver.js';

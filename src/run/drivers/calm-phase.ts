@@ -1,9 +1,9 @@
-import { MIN_FAILURES_OF_KIND, MIN_RECOVERY_ATTEMPTS } from '../../../checkers/analysis/thresholds.js';
+import { MIN_FAILURES_OF_KIND, MIN_RECOVERY_ATTEMPTS } from '../../../checkers/evidence/availability/thresholds.js';
 import { isOwnErrorCode } from '../../history/error-codes.js';
 import { isTurnedAwayCode } from '../../history/update-keys.js';
 import { isUpdate } from '../../history/updates.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
-import type { OperationCompletion, OperationRequest } from '../clients/session.js';
+import type { OperationCompletion, OperationRequest } from '../../system/clients/session.js';
 import type { Patience } from '../patience.js';
 import type { DriverContext } from './driver.js';
 import { type RequestGenerator, splitMix } from './requests.js';
@@ -20,7 +20,7 @@ type CalmSteps<Result = undefined> = Generator<CalmStep, Result, OperationComple
 
 /**
  * Ends all faults, and then sends each kind of operation to each node, in rounds, until the system works again or the
- * patience is spent. It only gathers the evidence; checkers/analysis/recovery.ts judges it.
+ * patience is spent. It only gathers the evidence; checkers/evidence/availability/recovery.ts judges it.
  *
  * Requests go one at a time, so that a conflict between them cannot be the reason for a failure.
  */

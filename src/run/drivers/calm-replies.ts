@@ -1,8 +1,8 @@
-import { classifyReply, interpretClass, type ReplyMeaning } from '../../../checkers/analysis/classify-reply.js';
+import { classifyReply, interpretClass, type ReplyMeaning } from '../../../checkers/evidence/calls/classify-reply.js';
 import { isFinalAnswerCode } from '../../history/error-codes.js';
 import type { Header } from '../../history/header.js';
 import { isUpdateIn } from '../../history/updates.js';
-import type { OperationCompletion, OperationRequest } from '../clients/session.js';
+import type { OperationCompletion, OperationRequest } from '../../system/clients/session.js';
 
 export interface ProbeResult {
   meaning: ReplyMeaning;

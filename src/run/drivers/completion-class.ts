@@ -1,7 +1,7 @@
-import { classifyReply, type ReplyClass } from '../../../checkers/analysis/classify-reply.js';
+import { classifyReply, type ReplyClass } from '../../../checkers/evidence/calls/classify-reply.js';
 import { findErrorRow, readHttpStatus } from '../../history/error-table.js';
 import type { SystemSpec } from '../../history/header.js';
-import type { OperationCompletion } from '../clients/session.js';
+import type { OperationCompletion } from '../../system/clients/session.js';
 
 /** Classifies an operation during its run. A reply that `errors` maps to a result counts as that result. */
 export function classifyCompletion(

@@ -1,5 +1,5 @@
-import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
-import { workloadStartTime } from '../../../checkers/analysis/workload-start.js';
+import { rowsOfKind } from '../../../checkers/evidence/events/event-index.js';
+import { workloadStartTime } from '../../../checkers/evidence/events/workload-start.js';
 import { readEpisodes, withActualTimes } from '../../features/search/shrink/episodes.js';
 import { readFaultPeriods } from '../../features/search/shrink/timeline.js';
 import type { History } from '../../history/history.js';

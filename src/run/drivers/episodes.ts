@@ -1,6 +1,6 @@
 import { isFinalAnswerCode } from '../../history/error-codes.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
-import type { OperationCompletion, OperationRequest } from '../clients/session.js';
+import type { OperationCompletion, OperationRequest } from '../../system/clients/session.js';
 import type { DriverContext } from './driver.js';
 import { splitMix } from './requests.js';
 

@@ -1,7 +1,7 @@
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { readRecordedOperations } from '../../../checkers/core/rules/operations.js';
+import { readRecordedOperations } from '../../../checkers/verdict/rules/operations.js';
 import { runCli } from '../../../test/support/cli/run-cli.js';
 import { shrink } from '../../features/search/shrink/shrink.js';
 import { openScenario } from '../open-scenario.js';

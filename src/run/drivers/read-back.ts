@@ -2,8 +2,8 @@
 
 import { canonicalJson } from '../../history/json/exact-json.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
-import type { ClientOperation } from '../clients/operation.js';
-import type { OperationRequest } from '../clients/session.js';
+import type { ClientOperation } from '../../system/clients/operation.js';
+import type { OperationRequest } from '../../system/clients/session.js';
 import type { DriverContext } from './driver.js';
 import { type RequestGenerator, splitMix } from './requests.js';
 

@@ -1,7 +1,7 @@
 import { createTestPlacement } from '../../../test/support/run/placement.js';
 import type { OperationStep, ScenarioStep } from '../../scenario/scenario.js';
-import type { ClientOperation } from '../clients/operation.js';
-import type { ClientSession, OperationCompletion } from '../clients/session.js';
+import type { ClientOperation } from '../../system/clients/operation.js';
+import type { ClientSession, OperationCompletion } from '../../system/clients/session.js';
 import { runSteps } from './steps.js';
 
 /** Runs steps in virtual time, where each operation takes 10 ns. Returns what started when. */

@@ -1,17 +1,17 @@
-import type { Resharder } from '../../banks/system/resharding.js';
-import type { System } from '../../banks/system/system.js';
 import { ADMIN_CLIENT, type ServiceCondition } from '../../history/event.js';
 import { RAW_BODY_FIELD, RAW_OPERATION } from '../../history/raw-requests.js';
 import { listReferences, sourceOfReference } from '../../history/references.js';
 import type { OperationStep, ReshardingStep, ScenarioStep, UntilStep } from '../../scenario/scenario.js';
-import { interceptOperation } from '../clients/intercept-operation.js';
-import { type ClientOperation, nodesServing } from '../clients/operation.js';
-import type { RunPlacement } from '../clients/placement.js';
+import { interceptOperation } from '../../system/clients/intercept-operation.js';
+import { type ClientOperation, nodesServing } from '../../system/clients/operation.js';
+import type { RunPlacement } from '../../system/clients/placement.js';
+import type { ClientSession, OperationCompletion, OperationRequest } from '../../system/clients/session.js';
+import { type NodeAliases, replaceAliases } from '../../system/faults/aliases.js';
+import type { WaitCondition } from '../../system/faults/fault.js';
+import type { Resharder } from '../../system/resharding.js';
+import type { System } from '../../system/system.js';
 import { createRawOperation } from '../clients/raw-operation.js';
-import type { ClientSession, OperationCompletion, OperationRequest } from '../clients/session.js';
 import { listStepOperations } from '../expectations.js';
-import { type NodeAliases, replaceAliases } from '../faults/aliases.js';
-import type { WaitCondition } from '../faults/fault.js';
 import type { DriverContext } from './driver.js';
 
 export interface StepExecutorPorts extends Pick<DriverContext, 'now' | 'meetsExpectation' | 'recordRetry'> {

@@ -1,10 +1,10 @@
-import { isRefusedResult } from '../../../checkers/analysis/classify-reply.js';
+import { isRefusedResult } from '../../../checkers/evidence/calls/classify-reply.js';
 import { createConflictReader, hasConflictStatus } from '../../history/conflict-statuses.js';
 import { vocabularyEntryOf } from '../../history/meaning.js';
 import { isConflictCode, isTurnedAwayCode, listUpdateKeys } from '../../history/update-keys.js';
 import { isUpdate } from '../../history/updates.js';
 import { getOrCreate } from '../../support/collections.js';
-import type { OperationCompletion, OperationRequest } from '../clients/session.js';
+import type { OperationCompletion, OperationRequest } from '../../system/clients/session.js';
 import type { DriverContext } from './driver.js';
 
 /** An update of one kind and one key that has failed, with no success since. */
@@ -31,7 +31,7 @@ function listRequestKeys(request: OperationRequest): string[] {
 
 export type TroubledKeyPorts = Partial<Pick<DriverContext, 'config' | 'classify'>>;
 
-/** Remembers which keys a calm phase must try again. checkers/analysis/stuck-keys.ts checks the results. */
+/** Remembers which keys a calm phase must try again. checkers/evidence/availability/stuck-keys.ts checks the results. */
 export function createTroubledKeys({ config, classify }: TroubledKeyPorts) {
   const troubled = new Map<string, TroubledKey>();
   let hasConflicts = false;

@@ -2,8 +2,8 @@ import { createTestPlacement } from '../../../test/support/run/placement.js';
 import { linKvSystem } from '../../features/maelstrom/workloads/lin-kv.js';
 import { createEventQueue } from '../../hosts/sim/event-queue.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
-import type { ClientOperation } from '../clients/operation.js';
-import type { ClientSession, OperationCompletion, OperationRequest } from '../clients/session.js';
+import type { ClientOperation } from '../../system/clients/operation.js';
+import type { ClientSession, OperationCompletion, OperationRequest } from '../../system/clients/session.js';
 import { createRequestGenerator } from './requests.js';
 import { runWorkload, type WorkloadPorts } from './workload.js';
 

@@ -1,7 +1,7 @@
 import type { Timer } from '../../hosts/node-api/program.js';
 import { keyedRandom } from '../../hosts/node-api/random.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
-import type { OperationRequest } from '../clients/session.js';
+import type { OperationRequest } from '../../system/clients/session.js';
 import type { DriverContext, WorkloadContext } from './driver.js';
 import { BETWEEN_EPISODES, type EpisodePorts, type RunningEpisodes, runEpisodes } from './episodes.js';
 import { createRandomPace, evenPace } from './pace.js';

@@ -1,4 +1,4 @@
-import { pluralize } from '../../support/pluralize.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import { type Allowance, createAllowance } from './allowance.js';
 
 export const INCARNATION_LIMITS = {

@@ -1,6 +1,6 @@
 import { getOrCreate } from '../../support/collections.js';
-import { truncateText } from '../../support/format-text.js';
-import { pluralize } from '../../support/pluralize.js';
+import { truncateText } from '../../support/text/format-text.js';
+import { pluralize } from '../../support/text/pluralize.js';
 
 /** Counts what the nodes publish while an allowance runs out, so that the report can say who floods, and with what. */
 export interface TrafficTally {

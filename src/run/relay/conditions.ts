@@ -4,7 +4,7 @@ import {
   matchesMessage,
   type TriggerPattern,
   type WaitCondition,
-} from '../faults/fault.js';
+} from '../../system/faults/fault.js';
 import type { RoleTracker } from './roles.js';
 
 /** Tells waiting steps when their conditions are met. */

@@ -5,8 +5,8 @@ import {
   type MessagePattern,
   matchesMessage,
   type PlannedFault,
-} from '../faults/fault.js';
-import { FAULTS } from '../faults/registry.js';
+} from '../../system/faults/fault.js';
+import { FAULTS } from '../../system/faults/registry.js';
 import type { AttributedDecision } from './message-outcome.js';
 
 /** A fault from the scenario, or a generated one. */

@@ -1,5 +1,5 @@
-import type { MessageInfo, MessagePattern } from '../faults/fault.js';
-import { FAULTS } from '../faults/registry.js';
+import type { MessageInfo, MessagePattern } from '../../system/faults/fault.js';
+import { FAULTS } from '../../system/faults/registry.js';
 import { type FaultDecider, isLasting, type KeyedFault } from './fault-decisions.js';
 import type { FaultRecorder } from './fault-recorder.js';
 import type { FaultTriggers } from './fault-triggers.js';

@@ -1,7 +1,7 @@
 import type { EventLine } from '../../history/event.js';
 import { createEventQueue } from '../../hosts/sim/event-queue.js';
-import type { NodeAction, PlannedFault } from '../faults/fault.js';
-import { FAULTS } from '../faults/registry.js';
+import type { NodeAction, PlannedFault } from '../../system/faults/fault.js';
+import { FAULTS } from '../../system/faults/registry.js';
 import { createFaultInjector } from './fault-injector.js';
 import { createRoleTracker } from './roles.js';
 

@@ -1,8 +1,8 @@
 import type { EventLine } from '../../history/event.js';
 import { findFaultKind } from '../../history/fault-kinds.js';
 import type { Timer } from '../../hosts/node-api/program.js';
-import { type NodeAliases, replaceAliases } from '../faults/aliases.js';
-import type { TriggerParticipants } from '../faults/dynamic-targets.js';
+import { type NodeAliases, replaceAliases } from '../../system/faults/aliases.js';
+import type { TriggerParticipants } from '../../system/faults/dynamic-targets.js';
 import {
   type Episode,
   type Fault,
@@ -14,8 +14,8 @@ import {
   type NodeAction,
   type PlannedFault,
   streamOfActivation,
-} from '../faults/fault.js';
-import { FAULTS } from '../faults/registry.js';
+} from '../../system/faults/fault.js';
+import { FAULTS } from '../../system/faults/registry.js';
 import { createFaultDecider, type KeyedFault } from './fault-decisions.js';
 import { createFaultFilter, type FaultFilter, type RequestHolds } from './fault-filter.js';
 import { createFaultRecorder } from './fault-recorder.js';

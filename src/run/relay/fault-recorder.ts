@@ -1,7 +1,7 @@
 import type { EventLine } from '../../history/event.js';
 import { isOperatorKind } from '../../history/fault-kinds.js';
-import type { MessageInfo } from '../faults/fault.js';
-import { FAULTS } from '../faults/registry.js';
+import type { MessageInfo } from '../../system/faults/fault.js';
+import { FAULTS } from '../../system/faults/registry.js';
 import type { KeyedFault } from './fault-decisions.js';
 
 /** Writes the `fault` events of a history. */

@@ -1,6 +1,6 @@
 import { createMachineRoute } from '../../features/simulators/network/routes.js';
 import { createEventQueue } from '../../hosts/sim/event-queue.js';
-import type { FaultCondition, MessageInfo } from '../faults/fault.js';
+import type { FaultCondition, MessageInfo } from '../../system/faults/fault.js';
 import { createFaultDecider, type KeyedFault } from './fault-decisions.js';
 import { createFaultTriggers } from './fault-triggers.js';
 

@@ -1,6 +1,6 @@
 import type { DiskCall } from '../../hosts/node-api/machine-faults.js';
 import type { Timer } from '../../hosts/node-api/program.js';
-import type { TriggerParticipants } from '../faults/dynamic-targets.js';
+import type { TriggerParticipants } from '../../system/faults/dynamic-targets.js';
 import {
   type Episode,
   type FaultCondition,
@@ -8,7 +8,7 @@ import {
   type MessageInfo,
   matchesEvent,
   type TrafficPattern,
-} from '../faults/fault.js';
+} from '../../system/faults/fault.js';
 import type { FaultDecider, KeyedFault } from './fault-decisions.js';
 import { createPrintTriggers } from './print-triggers.js';
 import { createTriggerIndex, mergeFaults, TOPICS, type TriggerTopic } from './trigger-index.js';

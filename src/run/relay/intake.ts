@@ -2,9 +2,7 @@ import { KIND_PATTERN, KIND_SYNTAX, type NewEvent } from '../../history/event.js
 import type { LazyJson } from '../../history/json/lazy-json.js';
 import type { SystemTraits } from '../../history/traits.js';
 import { type Envelope, payloadBytes } from '../../hosts/node-api/envelope.js';
-import type { Packet } from './channels.js';
-import { scanPayload } from './payload.js';
-import { scanFields } from './payload-fast-path.js';
+import { scanPayload } from '../../hosts/payload.js';
 import {
   claimedSeqOf,
   findPublicationProblem,
@@ -12,7 +10,9 @@ import {
   type OrderClaims,
   readdress,
   seenOf,
-} from './publication.js';
+} from '../../hosts/publication.js';
+import type { Packet } from './channels.js';
+import { scanFields } from './payload-fast-path.js';
 
 /** The relay's first stage. It numbers, validates and records everything that participants publish. */
 export interface PublicationIntake {

@@ -1,4 +1,4 @@
-import type { FaultDecision } from '../faults/fault.js';
+import type { FaultDecision } from '../../system/faults/fault.js';
 
 /** A fault's decision. `why` is the name of the fault. */
 export type AttributedDecision = FaultDecision & { why: string };

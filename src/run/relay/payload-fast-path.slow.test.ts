@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { copyLazyJsonFields, createLazyJson, lazyJsonFields, lazyJsonText } from '../../history/json/lazy-json.js';
 import { payloadSize } from '../../hosts/node-api/envelope.js';
+import { scanPayload } from '../../hosts/payload.js';
 import { parseWithExactNumbers } from '../../support/exact-numbers.js';
-import { scanPayload } from './payload.js';
 import { scanFields } from './payload-fast-path.js';
 
 const oddValue = fc.constantFrom(

@@ -1,5 +1,5 @@
 import { type LazyJson, lazyJsonFields } from '../../history/json/lazy-json.js';
-import { emptyPayloadInfo, NUMERIC_FIELDS, type PayloadInfo } from './payload.js';
+import { emptyPayloadInfo, NUMERIC_FIELDS, type PayloadInfo } from '../../hosts/payload.js';
 
 /** Values within these bounds stay within the limits of `scanPayload` even if every character needs a JSON escape. */
 const MAX_SHORT_STRING = 20;

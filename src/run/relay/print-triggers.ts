@@ -1,6 +1,6 @@
-import { matchWithinLimit, SLOW_PATTERN_ADVICE } from '../../support/bounded-match.js';
 import { getOrCreate } from '../../support/collections.js';
-import { compilePrintPattern } from '../../support/print-pattern.js';
+import { matchWithinLimit, SLOW_PATTERN_ADVICE } from '../../support/patterns/bounded-match.js';
+import { compilePrintPattern } from '../../support/patterns/print-pattern.js';
 import type { KeyedFault } from './fault-decisions.js';
 
 /** Matches what programs print against the patterns of `when.prints`. */

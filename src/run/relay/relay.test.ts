@@ -1,8 +1,8 @@
 import { HARNESS, type NewEvent } from '../../history/event.js';
 import { decodeMessage, payloadBytes } from '../../hosts/node-api/envelope.js';
 import { createEventQueue } from '../../hosts/sim/event-queue.js';
-import type { PlannedFault } from '../faults/fault.js';
-import { FAULTS } from '../faults/registry.js';
+import type { PlannedFault } from '../../system/faults/fault.js';
+import { FAULTS } from '../../system/faults/registry.js';
 import { createRelay, type Relay, type RelayOptions } from './relay.js';
 
 const MS = 1e6;

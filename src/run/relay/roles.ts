@@ -1,5 +1,5 @@
 import type { ScopedRole } from '../../history/groups.js';
-import { BUSIEST, FOLLOWER } from '../faults/dynamic-targets.js';
+import { BUSIEST, FOLLOWER } from '../../system/faults/dynamic-targets.js';
 
 /** Tracks which nodes hold each role, based on their local events. See SystemSpec. */
 export interface RoleTracker {

@@ -9,7 +9,7 @@
  */
 import { groupByKey } from '../../support/collections.js';
 import { findFirstIndex } from '../../support/numbers.js';
-import { type FaultCondition, isWirePattern } from '../faults/fault.js';
+import { type FaultCondition, isWirePattern } from '../../system/faults/fault.js';
 import { isLasting, type KeyedFault } from './fault-decisions.js';
 
 /** A message type, a kind of local event, or one of `TOPICS`. If a type and a kind have one name, their faults share a list. */

@@ -1,6 +1,6 @@
-import { finalReadsOf } from '../../../checkers/analysis/final-reads.js';
-import { clientOperationsOf } from '../../../checkers/analysis/operations.js';
-import { violatedRules } from '../../../checkers/core/expected-verdict.js';
+import { clientOperationsOf } from '../../../checkers/evidence/calls/operations.js';
+import { finalReadsOf } from '../../../checkers/evidence/replicas/final-reads.js';
+import { violatedRules } from '../../../checkers/verdict/expected-verdict.js';
 import { type Gossip, simulateGossip } from '../../../test/support/run/gossip.js';
 
 /** Returns the size of each node's last final read, and the number of rounds. */

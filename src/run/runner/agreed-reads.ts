@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { RecordedOperation } from '../../../checkers/core/rules/operations.js';
-import type { EndedOperation, FinalRead } from '../../banks/system/system.js';
+import type { RecordedOperation } from '../../../checkers/verdict/rules/operations.js';
 import { ERROR_CODES } from '../../history/error-codes.js';
 import type { SystemSpec } from '../../history/header.js';
 import { canonicalJson } from '../../history/json/exact-json.js';
@@ -9,7 +8,8 @@ import { toCheckFields, toOwnFields } from '../../history/rename.js';
 import { withSortedElements } from '../../history/sets.js';
 import { traitsOf } from '../../history/traits.js';
 import { groupByKey } from '../../support/collections.js';
-import type { OperationCompletion } from '../clients/session.js';
+import type { OperationCompletion } from '../../system/clients/session.js';
+import type { EndedOperation, FinalRead } from '../../system/system.js';
 import { ownCheckersOf } from '../open-system.js';
 import { readUntilAccepted } from './accepted-reads.js';
 import { readUntilCaughtUp } from './catch-up-reads.js';

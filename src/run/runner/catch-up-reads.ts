@@ -1,4 +1,4 @@
-import type { CatchUpReader } from '../../banks/system/system.js';
+import type { CatchUpReader } from '../../system/system.js';
 import type { ReadRound, RoundReader } from './read-in-rounds.js';
 
 /** The pause after a round without progress starts at this many ns, and doubles up to `limits.quiet`. */

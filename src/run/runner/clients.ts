@@ -1,17 +1,17 @@
-import type { RecordedOperation } from '../../../checkers/core/rules/operations.js';
+import type { RecordedOperation } from '../../../checkers/verdict/rules/operations.js';
 import { harnessOf, userOfArguments } from '../../history/event.js';
 import { createLazyJson } from '../../history/json/lazy-json.js';
 import { sourceOfReference } from '../../history/references.js';
 import { traitsOf } from '../../history/traits.js';
-import type { ClientProcess } from '../clients/client-process.js';
-import { createEarlierResults, type EarlierResults, type MissingValue } from '../clients/earlier-results.js';
-import { accountEntriesOf, accountsInArguments } from '../clients/operation.js';
+import { accountEntriesOf, accountsInArguments } from '../../system/clients/operation.js';
 import {
   type ClientSession,
   createSession,
   type OperationCompletion,
   type OperationRequest,
-} from '../clients/session.js';
+} from '../../system/clients/session.js';
+import type { ClientProcess } from '../clients/client-process.js';
+import { createEarlierResults, type EarlierResults, type MissingValue } from '../clients/earlier-results.js';
 import { classifyCompletion } from '../drivers/completion-class.js';
 import { isAuxiliaryClient } from '../header.js';
 import { hasRules } from '../open-system.js';

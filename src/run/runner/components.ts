@@ -5,7 +5,7 @@ import { rolesOf } from '../../history/groups.js';
 import { traitsOf } from '../../history/traits.js';
 import { STDIO_INIT_MSG_ID } from '../../hosts/node-api/transport.js';
 import { isDrivenBySection } from '../../scenario/section.js';
-import { createMsgIdCounter } from '../clients/session.js';
+import { createMsgIdCounter } from '../../system/clients/session.js';
 import { createFailureDetector, formatSilentSince } from '../failure-detector.js';
 import { createFloodLimit, type FloodLimit } from '../flood/flood-limit.js';
 import { listProcessClients, stdioNodesOf } from '../header.js';

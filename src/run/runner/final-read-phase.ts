@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { FinalRead } from '../../banks/system/system.js';
 import { traitsOf } from '../../history/traits.js';
+import type { FinalRead } from '../../system/system.js';
 import { type ActiveRun, awaitRunSettled, type PhaseHandler, recordSettled } from './active-run.js';
 import { createRoundReader } from './agreed-reads.js';
 import { isNodeUndisturbed } from './components.js';

@@ -1,4 +1,4 @@
-import type { ClientSession, OperationCompletion } from '../clients/session.js';
+import type { ClientSession, OperationCompletion } from '../../system/clients/session.js';
 import { runFinalReads } from './final-reads.js';
 
 type Page = { accounts?: unknown[]; more?: boolean } | undefined;

@@ -1,6 +1,6 @@
 import type { Header } from '../../history/header.js';
-import { type AccountEntry, accountEntriesOf, type SingleRequestOperation } from '../clients/operation.js';
-import type { ClientSession, OperationCompletion, OperationRequest } from '../clients/session.js';
+import { type AccountEntry, accountEntriesOf, type SingleRequestOperation } from '../../system/clients/operation.js';
+import type { ClientSession, OperationCompletion, OperationRequest } from '../../system/clients/session.js';
 
 /** A transaction whose outcome its client never learned, and the nodes that may know it. */
 export interface UnresolvedTransaction {

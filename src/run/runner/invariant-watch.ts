@@ -1,10 +1,10 @@
+import { type InvariantClaim, isInvariantKind } from '../../../checkers/evidence/replicas/invariant-events.js';
 import { createViolationDetector } from '../../../checkers/more/invariants/conflicts.js';
 import {
   addConvergingValue,
   type ConvergingValues,
   findLaggards,
 } from '../../../checkers/more/invariants/convergence.js';
-import { type InvariantClaim, isInvariantKind } from '../../../checkers/more/invariants/events.js';
 import type { NewEvent } from '../../history/event.js';
 import type { SystemSpec } from '../../history/header.js';
 import { parseExactJson } from '../../history/json/exact-json.js';

@@ -1,4 +1,4 @@
-import type { OperationCompletion } from '../clients/session.js';
+import type { OperationCompletion } from '../../system/clients/session.js';
 import { readEveryKey } from './key-reads.js';
 import type { RoundReader } from './read-in-rounds.js';
 

@@ -1,4 +1,4 @@
-import type { SetupRequest } from '../../banks/system/system.js';
+import type { SetupRequest } from '../../system/system.js';
 import type { ReadRound, RoundReader } from './read-in-rounds.js';
 
 /** Every node gets every request, unless that makes more requests than this. Each then goes to fewer nodes. */

@@ -1,7 +1,7 @@
 import { holdersOf } from '../../history/groups.js';
-import { MIGRATION_FEATURE, type MigrationArguments } from '../clients/migration.js';
-import { accountsInArguments } from '../clients/operation.js';
-import type { OperationRequest } from '../clients/session.js';
+import { MIGRATION_FEATURE, type MigrationArguments } from '../../system/clients/migration.js';
+import { accountsInArguments } from '../../system/clients/operation.js';
+import type { OperationRequest } from '../../system/clients/session.js';
 import { hasAdminClient } from '../header.js';
 import type { RunContext } from './run-context.js';
 

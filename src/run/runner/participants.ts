@@ -1,7 +1,7 @@
 import type { NewEvent } from '../../history/event.js';
 import type { PendingWorkReport } from '../../history/pending-work.js';
-import type { OperationCompletion } from '../clients/session.js';
-import type { NodeAction } from '../faults/fault.js';
+import type { OperationCompletion } from '../../system/clients/session.js';
+import type { NodeAction } from '../../system/faults/fault.js';
 import { type FaultSurface, NO_FAULT_SURFACE } from '../relay/fault-injector.js';
 import type { Relay } from '../relay/relay.js';
 import type { Supervisor } from '../supervisor.js';

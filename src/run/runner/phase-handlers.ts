@@ -1,7 +1,7 @@
-import type { Resharder } from '../../banks/system/resharding.js';
 import { ADMIN_CLIENT, GIVEN_CLIENT } from '../../history/event.js';
 import { traitsOf } from '../../history/traits.js';
-import { findMigrationOperation } from '../clients/migration.js';
+import { findMigrationOperation } from '../../system/clients/migration.js';
+import type { Resharder } from '../../system/resharding.js';
 import { createProbeInterpreter } from '../drivers/calm-replies.js';
 import { classifyCompletion } from '../drivers/completion-class.js';
 import type { DriverContext, RunPorts } from '../drivers/driver.js';

@@ -1,5 +1,5 @@
-import { SLOW_REPLY_SHARE } from '../../../checkers/analysis/thresholds.js';
-import type { OperationCompletion } from '../clients/session.js';
+import { SLOW_REPLY_SHARE } from '../../../checkers/evidence/availability/thresholds.js';
+import type { OperationCompletion } from '../../system/clients/session.js';
 
 /**
  * A queue may serve its requests in any order, and may be silent for longer than `limits.quiet` between two of them. So a request that

@@ -1,7 +1,7 @@
 import { ERROR_CODES } from '../../history/error-codes.js';
 import type { SystemSpec } from '../../history/header.js';
 import { isLimitSet } from '../../scenario/overrides.js';
-import type { OperationCompletion } from '../clients/session.js';
+import type { OperationCompletion } from '../../system/clients/session.js';
 import { patienceOf } from '../patience.js';
 import type { RunComponents } from './dispatch.js';
 import type { RunContext } from './run-context.js';

@@ -1,9 +1,9 @@
-import type { System } from '../../banks/system/system.js';
 import type { NewEvent } from '../../history/event.js';
 import type { Header } from '../../history/header.js';
 import type { Host } from '../../hosts/host.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import type { RunPlacement } from '../clients/placement.js';
+import type { RunPlacement } from '../../system/clients/placement.js';
+import type { System } from '../../system/system.js';
 import type { RunPhase } from './phase.js';
 
 /** What the runner offers to the components of a run. */

@@ -5,7 +5,7 @@ import { memorySink } from '../../history/io/recorder/sinks.js';
 import type { NodeProgram } from '../../hosts/node-api/program.js';
 import { createSimulator } from '../../hosts/sim/simulator.js';
 import { parseScenario } from '../../scenario/parse.js';
-import type { OperationCompletion } from '../clients/session.js';
+import type { OperationCompletion } from '../../system/clients/session.js';
 import type { ClientDriver, DriverContext } from '../drivers/driver.js';
 import { createRunHeader } from '../header.js';
 import { SCENARIO_CONTEXT } from '../open-scenario.js';

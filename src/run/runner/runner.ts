@@ -1,10 +1,10 @@
-import type { System } from '../../banks/system/system.js';
 import { holdersOf } from '../../history/groups.js';
 import type { Header } from '../../history/header.js';
 import type { Recorder } from '../../history/recorder.js';
 import type { Host, HostListener } from '../../hosts/host.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import { createRunPlacement } from '../clients/placement.js';
+import { createRunPlacement } from '../../system/clients/placement.js';
+import type { System } from '../../system/system.js';
 import type { ClientDriver } from '../drivers/driver.js';
 import { sectionDriverOf } from '../drivers/section-driver.js';
 import { createTimeoutScheduler } from '../timeouts.js';

@@ -1,4 +1,4 @@
-import type { PlacementMap } from '../clients/placement.js';
+import type { PlacementMap } from '../../system/clients/placement.js';
 import type { RunClients } from './clients.js';
 import { type DumpedState, oldestVersion } from './final-reads.js';
 

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { SYSTEMS } from '../../banks/registry.js';
-import { FAULTS } from '../../run/faults/registry.js';
 import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { runInSimulation } from '../../run/simulate-in-memory.js';
+import { FAULTS } from '../../system/faults/registry.js';
 import { parseScenario } from '../parse.js';
 import { ScenarioError, type ScenarioProblem } from '../scenario-error.js';
 import { schemaForSystem } from '../schema/scenario.js';

@@ -1,8 +1,8 @@
 /** Advice on a scenario whose system is unknown, or cannot run without the author's program. */
 
-import type { System } from '../../banks/system/system.js';
-import { didYouMean } from '../../support/did-you-mean.js';
-import { joinWithOr } from '../../support/format-text.js';
+import { didYouMean } from '../../support/text/did-you-mean.js';
+import { joinWithOr } from '../../support/text/format-text.js';
+import type { System } from '../../system/system.js';
 import type { EditableDocument } from '../document.js';
 import type { CompleteRegistries } from '../registries.js';
 import { childOf, scalarAt, withChild } from '../short-forms/edit.js';

@@ -3,8 +3,8 @@
  * which kind was meant, so its errors are replaced by one that names the unknown word.
  */
 import { traitsOf } from '../../history/traits.js';
-import { didYouMean } from '../../support/did-you-mean.js';
-import { joinWithAnd, joinWithOr } from '../../support/format-text.js';
+import { didYouMean } from '../../support/text/did-you-mean.js';
+import { joinWithAnd, joinWithOr } from '../../support/text/format-text.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 import { FAULT_TIMING_SCHEMAS } from '../schema/faults.js';
 import { KIND_KEYS, OPERATION_KEYS, STEP_TAGS } from '../short-forms/steps.js';

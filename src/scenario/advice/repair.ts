@@ -1,5 +1,5 @@
 /** Edits that do to a scenario what the advice on an error tells its author to do. */
-import { isCertainlyValid } from '../../support/schema-fast-path.js';
+import { isCertainlyValid } from '../../support/data/schema-fast-path.js';
 import { childOf, renameMapKeys, scalarAt, withChild, withoutChild } from '../short-forms/edit.js';
 import type { FieldError, FieldPath } from '../validate/field-error.js';
 import type { YamlMap, YamlNode } from '../yaml/tree.js';

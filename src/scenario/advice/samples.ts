@@ -3,8 +3,8 @@
  * They use the scenario's own nodes and accounts, so that the user can copy the line.
  */
 
-import type { System } from '../../banks/system/system.js';
 import { traitsOf } from '../../history/traits.js';
+import type { System } from '../../system/system.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 import { MAX_SCENARIO_NODES } from '../schema/nodes.js';
 

@@ -1,6 +1,7 @@
 /** Advice on the errors outside the entries of `steps` and `faults`. */
-import { joinWithOr } from '../../support/format-text.js';
-import { isCertainlyValid } from '../../support/schema-fast-path.js';
+
+import { isCertainlyValid } from '../../support/data/schema-fast-path.js';
+import { joinWithOr } from '../../support/text/format-text.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 import type { FieldError } from '../validate/field-error.js';
 import {

@@ -1,5 +1,5 @@
-import type { System } from '../../banks/system/system.js';
-import { collapseRanges } from '../../support/collapse-ranges.js';
+import { collapseRanges } from '../../support/text/collapse-ranges.js';
+import type { System } from '../../system/system.js';
 import { formatFlowValue, listSampleNames } from './samples.js';
 import { formatTopicLine, listOperationTopics, propertiesOf } from './topics.js';
 

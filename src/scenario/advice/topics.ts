@@ -1,5 +1,5 @@
 /** Lists what a scenario for one system can say. Each topic has the description by which it is found, and a line that uses it. */
-import type { System } from '../../banks/system/system.js';
+import type { System } from '../../system/system.js';
 import type { CompleteRegistries } from '../registries.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 import { formatFlowValue, formatSample, formatSampleArguments, listSampleNames, type SampleNames } from './samples.js';

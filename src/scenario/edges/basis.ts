@@ -1,19 +1,19 @@
 /** What all edge scenarios of a system start from: a small cluster, and valid calls of its operations. */
 
-import { type EdgeKind, type EdgeTarget, parseEdgeTarget } from '../../banks/system/edge-kinds.js';
-import { isOwnRequirement, requirementsOf } from '../../banks/system/requirements.js';
-import type { EdgeSetup, System } from '../../banks/system/system.js';
 import { holdersOf } from '../../history/groups.js';
 import { sourceOfReference } from '../../history/references.js';
 import type { Requirement } from '../../history/requirement.js';
 import { traitsOf } from '../../history/traits.js';
 import type { Body } from '../../hosts/node-api/message.js';
 import { keyedRandom } from '../../hosts/node-api/random.js';
-import { nodesServing } from '../../run/clients/operation.js';
-import { createRunPlacement, type PlacementMap } from '../../run/clients/placement.js';
-import { startCoroutine } from '../../run/clients/session.js';
-import { SystemFileError } from '../../run/clients/system-file-error.js';
 import { createSharedDraw, splitMix } from '../../run/drivers/requests.js';
+import { SystemFileError } from '../../support/user-code/system-file-error.js';
+import { nodesServing } from '../../system/clients/operation.js';
+import { createRunPlacement, type PlacementMap } from '../../system/clients/placement.js';
+import { startCoroutine } from '../../system/clients/session.js';
+import { type EdgeKind, type EdgeTarget, parseEdgeTarget } from '../../system/edge-kinds.js';
+import { isOwnRequirement, requirementsOf } from '../../system/requirements.js';
+import type { EdgeSetup, System } from '../../system/system.js';
 
 export type Fields = Record<string, unknown>;
 

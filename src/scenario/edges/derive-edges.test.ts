@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SYSTEMS } from '../../banks/registry.js';
-import type { System } from '../../banks/system/system.js';
 import { openConformanceScenarios } from '../../conform/select-scenarios.js';
 import { openSystemFile } from '../../run/open-system.js';
 import { authorOf } from '../../run/scenario-author.js';
+import type { System } from '../../system/system.js';
 import { deriveEdgeScenarios, listEdgeOmissions } from './derive-edges.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'touchstone-derive-edges-'));

@@ -7,11 +7,11 @@
  */
 
 import { BASIC_CHECKS } from '../../../checkers/registry.js';
-import { isOfNodeProtocol, requirementsOf } from '../../banks/system/requirements.js';
-import type { EdgeSetup, System } from '../../banks/system/system.js';
 import { parseExactJson } from '../../history/json/exact-json.js';
 import { REVISION } from '../../history/revision.js';
 import { stringifyExactJson } from '../../support/exact-numbers.js';
+import { isOfNodeProtocol, requirementsOf } from '../../system/requirements.js';
+import type { EdgeSetup, System } from '../../system/system.js';
 import {
   createEdgeBasis,
   drawCall,

@@ -6,15 +6,15 @@
  */
 
 import { BASIC_CHECKS } from '../../../checkers/registry.js';
-import { FLAWS, type Flaw } from '../../banks/system/edge-kinds.js';
 import { ERROR_CODES } from '../../history/error-codes.js';
 import { isMoneyOperation, meaningOf } from '../../history/meaning.js';
 import { readReference, sourceOfReference } from '../../history/references.js';
 import { readFieldPath, withFieldPath } from '../../history/rename.js';
 import type { Requirement } from '../../history/requirement.js';
 import type { Body } from '../../hosts/node-api/message.js';
-import { TX_ARGUMENT } from '../../run/clients/operation-builders.js';
 import { groupByKey } from '../../support/collections.js';
+import { TX_ARGUMENT } from '../../system/clients/operation-builders.js';
+import { FLAWS, type Flaw } from '../../system/edge-kinds.js';
 import {
   argumentSchemasOf,
   buildFirstRequest,

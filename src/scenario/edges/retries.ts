@@ -1,7 +1,7 @@
 /** The script in which clients repeat their payments. The checks count all attempts with one `tx` as one payment. */
 
 import { isMoneyOperation, meaningOf } from '../../history/meaning.js';
-import { TX_ARGUMENT } from '../../run/clients/operation-builders.js';
+import { TX_ARGUMENT } from '../../system/clients/operation-builders.js';
 import { argumentSchemasOf, drawCall, type Edge, type EdgeBasis, type EdgeCall, findMarked } from './basis.js';
 import { findLedger } from './moves.js';
 import { createScript, runBasicMoves } from './script.js';

@@ -1,9 +1,9 @@
 /** Scripts of valid requests that are unusual in one way, which must not change their results. */
 
-import { UNKNOWN_FIELD } from '../../banks/system/peers.js';
-import type { System } from '../../banks/system/system.js';
 import { ERROR_CODES } from '../../history/error-codes.js';
 import { meaningOf } from '../../history/meaning.js';
+import { UNKNOWN_FIELD } from '../../system/peers.js';
+import type { System } from '../../system/system.js';
 import {
   argumentSchemasOf,
   drawCall,

@@ -1,6 +1,6 @@
 import { BASIC_CHECKS } from '../../../checkers/registry.js';
-import type { System } from '../../banks/system/system.js';
 import type { SystemSpec } from '../../history/header.js';
+import type { System } from '../../system/system.js';
 import type { ScenarioDocument } from '../document.js';
 import type { Scenario, ScenarioExpectation } from '../scenario.js';
 import { findUnmetRequirement } from '../system-file/check-requirements.js';

@@ -1,4 +1,4 @@
-import type { System } from '../../banks/system/system.js';
+import type { System } from '../../system/system.js';
 import type { ScenarioDocument } from '../document.js';
 import type { PublicationFilter, Scenario } from '../scenario.js';
 import type { FieldPath } from '../validate/field-error.js';

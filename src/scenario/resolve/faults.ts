@@ -1,6 +1,5 @@
-import type { System } from '../../banks/system/system.js';
 import { isOperatorKind } from '../../history/fault-kinds.js';
-import { BUSIEST, FOLLOWER } from '../../run/faults/dynamic-targets.js';
+import { BUSIEST, FOLLOWER } from '../../system/faults/dynamic-targets.js';
 import {
   type Fault,
   FaultError,
@@ -9,8 +8,9 @@ import {
   isWirePattern,
   type MessagePattern,
   type PlannedFault,
-} from '../../run/faults/fault.js';
-import { findUnsupportedHosts, resolveFaultEntry } from '../../run/faults/host-support.js';
+} from '../../system/faults/fault.js';
+import { findUnsupportedHosts, resolveFaultEntry } from '../../system/faults/host-support.js';
+import type { System } from '../../system/system.js';
 import type { ScenarioDocument } from '../document.js';
 import { isSpanSchema } from '../schema/definitions.js';
 import { FAULT_TIMING_SCHEMAS } from '../schema/faults.js';

@@ -1,5 +1,5 @@
-import type { System } from '../../banks/system/system.js';
-import { MIGRATION_FEATURE } from '../../run/clients/migration.js';
+import { MIGRATION_FEATURE } from '../../system/clients/migration.js';
+import type { System } from '../../system/system.js';
 import type { ScenarioDocument } from '../document.js';
 
 type RawMap = Record<string, unknown>;

@@ -1,5 +1,5 @@
 import type { SystemTraits } from '../../history/traits.js';
-import type { FaultTargets, MessagePattern, PlannedFault } from '../../run/faults/fault.js';
+import type { FaultTargets, MessagePattern, PlannedFault } from '../../system/faults/fault.js';
 import type { ScenarioDocument } from '../document.js';
 import type { FieldPath } from '../validate/field-error.js';
 

@@ -4,8 +4,8 @@
  */
 
 import type { DurationDistribution } from '../../hosts/node-api/duration.js';
-import type { PlannedFault } from '../../run/faults/fault.js';
 import { sum } from '../../support/numbers.js';
+import type { PlannedFault } from '../../system/faults/fault.js';
 import type { Scenario } from '../scenario.js';
 import { MEASURING_KEYS } from './workload.js';
 

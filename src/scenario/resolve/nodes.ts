@@ -1,7 +1,7 @@
-import type { System } from '../../banks/system/system.js';
 import type { SystemSpec } from '../../history/header.js';
 import { type SystemTraits, traitsOf } from '../../history/traits.js';
 import type { Transport } from '../../hosts/node-api/transport.js';
+import type { System } from '../../system/system.js';
 import type { ScenarioDocument } from '../document.js';
 import type { NodeRun, PlannedNode } from '../scenario.js';
 import { MAX_SCENARIO_NODES } from '../schema/nodes.js';

@@ -1,8 +1,8 @@
-import type { System } from '../../banks/system/system.js';
 import { RAW_BODY_FIELD, RAW_OPERATION } from '../../history/raw-requests.js';
 import { listReferences, sourceOfReference } from '../../history/references.js';
 import type { Body } from '../../hosts/node-api/message.js';
-import { isCertainlyValid } from '../../support/schema-fast-path.js';
+import { isCertainlyValid } from '../../support/data/schema-fast-path.js';
+import type { System } from '../../system/system.js';
 import type { OperationStep } from '../scenario.js';
 
 type Schema = { properties?: object };

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { GivenList, RequestList, SetupRequest } from '../../banks/system/system.js';
 import { USER_ARGUMENT, userOfArguments } from '../../history/event.js';
 import { mapJsonValues } from '../../history/json/exact-json.js';
 import { listReferences, readReference, sourceOfReference, withReferenceSource } from '../../history/references.js';
-import type { ClientOperation } from '../../run/clients/operation.js';
-import { didYouMean } from '../../support/did-you-mean.js';
+import { didYouMean } from '../../support/text/did-you-mean.js';
+import type { ClientOperation } from '../../system/clients/operation.js';
+import type { GivenList, RequestList, SetupRequest } from '../../system/system.js';
 import type { ScenarioDocument } from '../document.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 import type { FieldError, FieldPath } from '../validate/field-error.js';

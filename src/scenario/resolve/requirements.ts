@@ -1,5 +1,5 @@
-import { listBankRequirements, requirementsOf } from '../../banks/system/requirements.js';
-import type { System } from '../../banks/system/system.js';
+import { listBankRequirements, requirementsOf } from '../../system/requirements.js';
+import type { System } from '../../system/system.js';
 import type { ScenarioDocument } from '../document.js';
 import type { Scenario } from '../scenario.js';
 import type { FieldPath } from '../validate/field-error.js';

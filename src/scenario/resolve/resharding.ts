@@ -1,8 +1,8 @@
 import { BANKS } from '../../banks/registry.js';
-import type { MoveRequest, ReshardRequest } from '../../banks/system/resharding.js';
-import type { System } from '../../banks/system/system.js';
 import { ADMIN_CLIENT } from '../../history/event.js';
-import { findMigrationOperation, type MigrationArguments } from '../../run/clients/migration.js';
+import { findMigrationOperation, type MigrationArguments } from '../../system/clients/migration.js';
+import type { MoveRequest, ReshardRequest } from '../../system/resharding.js';
+import type { System } from '../../system/system.js';
 import type { ScenarioDocument } from '../document.js';
 import type { ReshardingStep } from '../scenario.js';
 import type { FieldPath } from '../validate/field-error.js';

@@ -1,12 +1,12 @@
-import type { ConfigError, GivenList, System } from '../../banks/system/system.js';
 import { ADMIN_CLIENT, GIVEN_CLIENT, HARNESS, INVARIANT_KINDS, NODE_KINDS } from '../../history/event.js';
 import { isOperatorKind } from '../../history/fault-kinds.js';
 import { holdersOf, rolesOf } from '../../history/groups.js';
 import { traitsOf } from '../../history/traits.js';
-import { accountsByCluster } from '../../run/clients/account-sampler.js';
-import { MIGRATION_FEATURE } from '../../run/clients/migration.js';
-import { didYouMean } from '../../support/did-you-mean.js';
 import { joinScenarioPath } from '../../support/scenario-path.js';
+import { didYouMean } from '../../support/text/did-you-mean.js';
+import { accountsByCluster } from '../../system/clients/account-sampler.js';
+import { MIGRATION_FEATURE } from '../../system/clients/migration.js';
+import type { ConfigError, GivenList, System } from '../../system/system.js';
 import type { ScenarioDocument } from '../document.js';
 import { withoutMatchingDigest } from '../plan-digest.js';
 import type { CompleteRegistries } from '../registries.js';

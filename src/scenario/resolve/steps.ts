@@ -1,14 +1,14 @@
-import type { System } from '../../banks/system/system.js';
 import { GIVEN_CLIENT, ID_PATTERN } from '../../history/event.js';
 import type { Group } from '../../history/header.js';
 import { listReferences } from '../../history/references.js';
 import { traitsOf } from '../../history/traits.js';
 import { parseDuration } from '../../hosts/node-api/duration.js';
 import type { Body } from '../../hosts/node-api/message.js';
-import { MIGRATION_FEATURE, type MigrationArguments } from '../../run/clients/migration.js';
-import { accountsInArguments } from '../../run/clients/operation.js';
 import { getOrCreate } from '../../support/collections.js';
-import { joinWithOr } from '../../support/format-text.js';
+import { joinWithOr } from '../../support/text/format-text.js';
+import { MIGRATION_FEATURE, type MigrationArguments } from '../../system/clients/migration.js';
+import { accountsInArguments } from '../../system/clients/operation.js';
+import type { System } from '../../system/system.js';
 import type { ScenarioDocument } from '../document.js';
 import type { OperationStep, ProbeStep, Scenario, ScenarioStep } from '../scenario.js';
 import { MAX_SCENARIO_CLIENTS } from '../schema/workload.js';

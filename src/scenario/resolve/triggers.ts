@@ -1,4 +1,5 @@
 import type { DiskCall } from '../../hosts/node-api/machine-faults.js';
+import { compilePrintPattern } from '../../support/patterns/print-pattern.js';
 import type {
   Fault,
   FaultCondition,
@@ -7,9 +8,8 @@ import type {
   PacketKind,
   TrafficPattern,
   TriggerPattern,
-} from '../../run/faults/fault.js';
-import { isTrafficPattern } from '../../run/faults/fault.js';
-import { compilePrintPattern } from '../../support/print-pattern.js';
+} from '../../system/faults/fault.js';
+import { isTrafficPattern } from '../../system/faults/fault.js';
 import type { ScenarioDocument } from '../document.js';
 import type { FieldError, FieldPath } from '../validate/field-error.js';
 import { describeChoices } from '../validate/phrases.js';

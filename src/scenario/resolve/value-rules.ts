@@ -1,4 +1,4 @@
-import { didYouMean } from '../../support/did-you-mean.js';
+import { didYouMean } from '../../support/text/did-you-mean.js';
 import type { ScenarioDocument } from '../document.js';
 import type { ValueRule } from '../scenario.js';
 import { SCHEMA_DEFINITIONS, VALUE_RULE_KEYS } from '../schema/definitions.js';

@@ -1,10 +1,10 @@
-import type { System } from '../../banks/system/system.js';
 import { SESSION_CHECKS } from '../../history/meaning.js';
 import { hasOverwrites } from '../../history/overwrites.js';
 import { parseDuration } from '../../hosts/node-api/duration.js';
-import { areNodeAccounts, type KeyDistribution } from '../../run/clients/account-sampler.js';
-import { findMigrationOperation } from '../../run/clients/migration.js';
-import { transferShareOf } from '../../run/clients/operation.js';
+import { areNodeAccounts, type KeyDistribution } from '../../system/clients/account-sampler.js';
+import { findMigrationOperation } from '../../system/clients/migration.js';
+import { transferShareOf } from '../../system/clients/operation.js';
+import type { System } from '../../system/system.js';
 import type { ScenarioDocument } from '../document.js';
 import type { ScenarioWorkload, WorkloadPeriod } from '../scenario.js';
 import { resolveDuration, resolvePositiveDuration, resolveSpan } from './durations.js';

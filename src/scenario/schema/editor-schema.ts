@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { SYSTEMS } from '../../banks/registry.js';
-import type { System } from '../../banks/system/system.js';
-import { FAULTS } from '../../run/faults/registry.js';
+import { FAULTS } from '../../system/faults/registry.js';
+import type { System } from '../../system/system.js';
 import { type CompleteRegistries, type ScenarioRegistries, withOwnSystem } from '../registries.js';
 import { withShortForms } from '../short-forms/editor.js';
 import { editorSchema } from './scenario.js';

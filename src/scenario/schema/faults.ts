@@ -1,5 +1,5 @@
 import { DISK_CALLS } from '../../hosts/node-api/machine-faults.js';
-import { PACKET_KINDS } from '../../run/faults/fault.js';
+import { PACKET_KINDS } from '../../system/faults/fault.js';
 import type { CompleteRegistries } from '../registries.js';
 import { embedSchema, type GrammarSchema, recordSchema, schemaRef } from './definitions.js';
 

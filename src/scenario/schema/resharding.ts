@@ -1,4 +1,4 @@
-import { DEFAULT_IMBALANCE, DEFAULT_RESHARD_WINDOW } from '../../banks/system/resharding.js';
+import { DEFAULT_IMBALANCE, DEFAULT_RESHARD_WINDOW } from '../../system/resharding.js';
 import { type GrammarSchema, listSchema, recordSchema, SHARE_SCHEMA } from './definitions.js';
 
 const notifyClients: GrammarSchema = {

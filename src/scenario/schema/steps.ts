@@ -1,5 +1,5 @@
-import type { System } from '../../banks/system/system.js';
 import { traitsOf } from '../../history/traits.js';
+import type { System } from '../../system/system.js';
 import { type GrammarSchema, listSchema, recordSchema, schemaRef } from './definitions.js';
 import { triggerPatternSchema } from './faults.js';
 import { MOVE_STEP, RESHARD_STEP } from './resharding.js';

@@ -4,8 +4,8 @@
  * same forms as JSON Schema.
  */
 
-import type { System } from '../../banks/system/system.js';
 import { type SystemTraits, traitsOf } from '../../history/traits.js';
+import type { System } from '../../system/system.js';
 import type { CompleteRegistries } from '../registries.js';
 import type { YamlMap, YamlNode } from '../yaml/tree.js';
 import {

@@ -1,6 +1,6 @@
-import type { System } from '../../banks/system/system.js';
 import { listFaultKinds } from '../../history/fault-kinds.js';
 import { traitsOf } from '../../history/traits.js';
+import type { System } from '../../system/system.js';
 import type { YamlMap, YamlNode } from '../yaml/tree.js';
 import {
   changeChild,

@@ -1,12 +1,12 @@
 /** What a system must have for each built-in check to reach a verdict. docs/own-system.md has the same table for users. */
 
-import { RECORDED_OBJECT_OPERATIONS } from '../../../checkers/more/linearizability/recorded-objects.js';
+import { RECORDED_OBJECT_OPERATIONS } from '../../../checkers/evidence/workloads/recorded-objects.js';
 import { areReadsSnapshots } from '../../../checkers/snapshot-consistency/bank-reads.js';
-import type { System } from '../../banks/system/system.js';
 import type { SystemSpec } from '../../history/header.js';
 import { meaningOf, VOCABULARY, vocabularyEntryOf } from '../../history/meaning.js';
 import { traitsOf } from '../../history/traits.js';
-import { joinWithOr } from '../../support/format-text.js';
+import { joinWithOr } from '../../support/text/format-text.js';
+import type { System } from '../../system/system.js';
 
 /** One way to support a check. */
 interface Way {

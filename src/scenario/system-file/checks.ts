@@ -1,14 +1,14 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { SECTION_READERS } from '../../../checkers/analysis/mapping.js';
-import { type Checker, CheckerError } from '../../../checkers/core/checker.js';
-import { adaptCustomChecker, type CustomChecker, convertRules } from '../../../checkers/core/custom-checker.js';
+import { type Checker, CheckerError } from '../../../checkers/base/checker.js';
 import { BASIC_CHECKS, CHECKERS, isBuiltInChecker, OPERATION_CHECKS } from '../../../checkers/registry.js';
-import type { System } from '../../banks/system/system.js';
+import { adaptCustomChecker, type CustomChecker, convertRules } from '../../../checkers/verdict/custom-checker.js';
+import { SECTION_READERS } from '../../../checkers/verdict/mapping/mapping.js';
 import type { PromiseSpec, SystemSpec } from '../../history/header.js';
 import { isSessionCheck } from '../../history/meaning.js';
 import { findIntendedField, MEMBER_MESSAGE_KINDS } from '../../history/member-messages.js';
 import { traitsOf } from '../../history/traits.js';
+import type { System } from '../../system/system.js';
 import { type CheckEntry, parseCheckEntry } from '../resolve/checks.js';
 import type { FieldPath } from '../validate/field-error.js';
 import { findUnmetRequirement } from './check-requirements.js';

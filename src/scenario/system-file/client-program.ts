@@ -1,7 +1,7 @@
-import { isRefusedResult } from '../../../checkers/analysis/classify-reply.js';
+import { isRefusedResult } from '../../../checkers/evidence/calls/classify-reply.js';
 import type { Body } from '../../hosts/node-api/message.js';
-import type { ClientProgram, OperationCoroutine } from '../../run/clients/operation.js';
-import { SystemFileError } from '../../run/clients/system-file-error.js';
+import { SystemFileError } from '../../support/user-code/system-file-error.js';
+import type { ClientProgram, OperationCoroutine } from '../../system/clients/operation.js';
 import { guardUserFunction, JSON_OBJECT, MESSAGE_BODY, type ReturnContract } from './user-code.js';
 
 const COROUTINE: ReturnContract = {

@@ -1,10 +1,10 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
-import { defineSystem } from '../../banks/system/define-system.js';
-import type { EdgeSetup, System } from '../../banks/system/system.js';
 import { KIND_PATTERN, KIND_SYNTAX, NODE_KINDS } from '../../history/event.js';
 import type { SystemSpec } from '../../history/header.js';
 import { parseDuration } from '../../hosts/node-api/duration.js';
+import { defineSystem } from '../../system/define-system.js';
+import type { EdgeSetup, System } from '../../system/system.js';
 import { resolveDuration } from '../resolve/durations.js';
 import { listSetupRequests, validateGiven } from '../resolve/references.js';
 import { compileChecks } from './checks.js';

@@ -1,5 +1,5 @@
-import type { System } from '../../banks/system/system.js';
 import { BANK_LEVEL_NAMES } from '../../history/bank-consistency.js';
+import type { System } from '../../system/system.js';
 import { type GrammarSchema, recordSchema } from '../schema/definitions.js';
 import { suggestionField } from '../validate/unknown-name.js';
 import type { SystemDocument } from './definition.js';

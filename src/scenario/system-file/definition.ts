@@ -1,11 +1,11 @@
-import type { CustomChecker } from '../../../checkers/core/custom-checker.js';
-import type { AnyRules } from '../../../checkers/core/rules/types.js';
-import type { GivenList, RequestList, System } from '../../banks/system/system.js';
+import type { CustomChecker } from '../../../checkers/verdict/custom-checker.js';
+import type { AnyRules } from '../../../checkers/verdict/rules/types.js';
 import type { ErrorRow } from '../../history/error-table.js';
 import type { FaultModel, SystemSpec } from '../../history/header.js';
 import type { OutcomeWord, Rename } from '../../history/meaning-spec.js';
 import type { Body } from '../../hosts/node-api/message.js';
-import type { ClientProgram, SessionMemory } from '../../run/clients/operation.js';
+import type { ClientProgram, SessionMemory } from '../../system/clients/operation.js';
+import type { GivenList, RequestList, System } from '../../system/system.js';
 
 type Fields = Record<string, unknown>;
 

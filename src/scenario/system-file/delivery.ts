@@ -1,4 +1,4 @@
-import { SECTION_READERS } from '../../../checkers/analysis/mapping.js';
+import { SECTION_READERS } from '../../../checkers/verdict/mapping/mapping.js';
 import type { SystemSpec } from '../../history/header.js';
 import type { SystemDocument } from './definition.js';
 import type { SystemFileSource } from './source.js';

@@ -7,7 +7,7 @@ import {
   normalizeErrorText,
 } from '../../history/error-table.js';
 import type { SystemSpec } from '../../history/header.js';
-import type { ClientOperation, OperationCoroutine } from '../../run/clients/operation.js';
+import type { ClientOperation, OperationCoroutine } from '../../system/clients/operation.js';
 import type { SystemDocument } from './definition.js';
 import type { SystemFileSource } from './source.js';
 

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { CHECKERS } from '../../../checkers/registry.js';
-import { defineSystem, type SystemDefinition } from '../../banks/system/define-system.js';
-import type { System } from '../../banks/system/system.js';
-import type { ClientOperation } from '../../run/clients/operation.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
+import type { ClientOperation } from '../../system/clients/operation.js';
+import { defineSystem, type SystemDefinition } from '../../system/define-system.js';
+import type { System } from '../../system/system.js';
 import type { FieldPath } from '../validate/field-error.js';
 import { guardClientProgram } from './client-program.js';
 import { resolveNodeCommand, validateLimits } from './compile.js';

@@ -1,4 +1,4 @@
-import { looksLikeRules } from '../../../checkers/core/rules/parse-rules.js';
+import { looksLikeRules } from '../../../checkers/verdict/rules/parse-rules.js';
 import type { FieldPath } from '../validate/field-error.js';
 import { isPlainMap, type SystemFileSource } from './source.js';
 

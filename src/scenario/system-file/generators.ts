@@ -1,7 +1,7 @@
 import { listReferences, REFERENCE_PATTERN, sourceOfReference } from '../../history/references.js';
 import { integerIn } from '../../hosts/node-api/random.js';
-import type { GenerationContext } from '../../run/clients/operation.js';
-import { SystemFileError } from '../../run/clients/system-file-error.js';
+import { SystemFileError } from '../../support/user-code/system-file-error.js';
+import type { GenerationContext } from '../../system/clients/operation.js';
 import { type GrammarSchema, recordSchema } from '../schema/definitions.js';
 import type { FieldPath } from '../validate/field-error.js';
 import type { ArgumentContext } from './definition.js';

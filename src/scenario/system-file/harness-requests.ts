@@ -1,13 +1,13 @@
-import { operationsReadBy } from '../../../checkers/analysis/operation-fields.js';
+import { operationsReadBy } from '../../../checkers/evidence/calls/operation-fields.js';
 import { CHECKERS } from '../../../checkers/registry.js';
-import { distinctKeys, hasAllElements, isPossibleSum } from '../../banks/system/final-reads.js';
-import type { EndedOperation, SetupRequest, System } from '../../banks/system/system.js';
 import type { SystemSpec } from '../../history/header.js';
 import { meaningOf } from '../../history/meaning.js';
 import { sourceOfReference } from '../../history/references.js';
 import { isSetValue, withSortedElements } from '../../history/sets.js';
 import { isUpdate } from '../../history/updates.js';
-import { SystemFileError } from '../../run/clients/system-file-error.js';
+import { SystemFileError } from '../../support/user-code/system-file-error.js';
+import { distinctKeys, hasAllElements, isPossibleSum } from '../../system/final-reads.js';
+import type { EndedOperation, SetupRequest, System } from '../../system/system.js';
 import { listGivenRequests, listSetupRequests } from '../resolve/references.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 import type { FieldPath } from '../validate/field-error.js';

@@ -3,10 +3,10 @@
  * of `bank` without extending it. A file may also have accounts only for its generators, and check them with rules of its own.
  */
 
-import type { FinalRead, System } from '../../banks/system/system.js';
 import { CHECKS_OF_LEVELS, isCheckOfLevel } from '../../history/bank-consistency.js';
 import type { SystemSpec } from '../../history/header.js';
 import { isMoneyOperation, SESSION_CHECKS } from '../../history/meaning.js';
+import type { FinalRead, System } from '../../system/system.js';
 import type { SystemDocument } from './definition.js';
 import { requiredArgumentsOf } from './harness-requests.js';
 import type { SystemFileSource } from './source.js';

@@ -1,5 +1,5 @@
 import { SYSTEMS } from '../../banks/registry.js';
-import type { System } from '../../banks/system/system.js';
+import type { System } from '../../system/system.js';
 import type { ScenarioRegistries } from '../registries.js';
 import { compileSystem } from './compile.js';
 import type { SystemDocument } from './definition.js';

@@ -2,8 +2,8 @@ import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CHECKERS } from '../../../checkers/registry.js';
-import type { System } from '../../banks/system/system.js';
-import type { GenerationContext, SingleRequestOperation } from '../../run/clients/operation.js';
+import type { GenerationContext, SingleRequestOperation } from '../../system/clients/operation.js';
+import type { System } from '../../system/system.js';
 import { loadSystemFile } from './load.js';
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), 'meanings-')));

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
-import { operationsReadBy } from '../../../checkers/analysis/operation-fields.js';
-import type { System } from '../../banks/system/system.js';
+import { operationsReadBy } from '../../../checkers/evidence/calls/operation-fields.js';
 import type { SystemSpec } from '../../history/header.js';
 import { isMoneyOperation, SESSION_CHECKS, vocabularyEntryOf } from '../../history/meaning.js';
 import type { Meanings, OperationMeaning, Rename } from '../../history/meaning-spec.js';
 import { renameSchemaFields } from '../../history/rename.js';
 import { isJsonContainer } from '../../support/exact-numbers.js';
+import type { System } from '../../system/system.js';
 import type { MessageDefinition, OperationDefinition, SystemDocument } from './definition.js';
 import { mergeFieldSchemas } from './field-schemas.js';
 import { hasMoneyChecks } from './ledger.js';

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
-import { requirementsOf } from '../../banks/system/requirements.js';
-import type { Mutant, System } from '../../banks/system/system.js';
 import { traitsOf } from '../../history/traits.js';
+import { requirementsOf } from '../../system/requirements.js';
+import type { Mutant, System } from '../../system/system.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 import { unknownNameFields } from '../validate/unknown-name.js';
 import { resolveNodeCommand } from './compile.js';

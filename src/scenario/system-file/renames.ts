@@ -1,4 +1,4 @@
-import { operationsReadBy } from '../../../checkers/analysis/operation-fields.js';
+import { operationsReadBy } from '../../../checkers/evidence/calls/operation-fields.js';
 import type { SystemSpec } from '../../history/header.js';
 import { vocabularyEntryOf } from '../../history/meaning.js';
 import { suggestionField } from '../validate/unknown-name.js';

@@ -1,5 +1,5 @@
-import type { System } from '../../banks/system/system.js';
 import type { SystemSpec } from '../../history/header.js';
+import type { System } from '../../system/system.js';
 import type { AddedKey } from '../schema/definitions.js';
 import type { SystemDocument } from './definition.js';
 import type { SystemFileSource } from './source.js';

@@ -1,9 +1,9 @@
 import { BANKS } from '../../banks/registry.js';
-import { readSystemSpec } from '../../banks/system/spec-file.js';
 import type { MutualExclusionSpec, SystemSpec } from '../../history/header.js';
 import { MEMBER_FIELDS } from '../../history/member-fields.js';
 import { listSectionNames, type SectionNoun } from '../../history/section-names.js';
 import { parseDuration } from '../../support/parse-duration.js';
+import { readSystemSpec } from '../../system/spec-file.js';
 import type { FieldPath } from '../validate/field-error.js';
 import { unknownNameFields } from '../validate/unknown-name.js';
 import type { SystemDocument } from './definition.js';

@@ -3,8 +3,8 @@ import type { SystemSpec } from '../../history/header.js';
 import { readSessionToken } from '../../history/meaning-results.js';
 import { withFieldPath } from '../../history/rename.js';
 import type { Body } from '../../hosts/node-api/message.js';
-import { interceptOperation } from '../../run/clients/intercept-operation.js';
-import type { ClientOperation, SessionMemory } from '../../run/clients/operation.js';
+import { interceptOperation } from '../../system/clients/intercept-operation.js';
+import type { ClientOperation, SessionMemory } from '../../system/clients/operation.js';
 
 /** A user's functions share the memory, and have no reason to use this key. */
 const MEMORY_KEY = '$session';

@@ -3,11 +3,11 @@
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { requirementsOf } from '../../banks/system/requirements.js';
-import type { System } from '../../banks/system/system.js';
 import { findOwnerOfRule } from '../../report/requirements.js';
 import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { openSystemFile } from '../../run/open-system.js';
+import { requirementsOf } from '../../system/requirements.js';
+import type { System } from '../../system/system.js';
 import { withMutant } from '../overrides.js';
 import { parseScenario } from '../parse.js';
 import { ScenarioError } from '../scenario-error.js';

@@ -1,12 +1,12 @@
 import { statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { parseFindingId } from '../../../checkers/core/finding-id.js';
+import { parseFindingId } from '../../../checkers/base/finding-id.js';
 import { CHECKERS } from '../../../checkers/registry.js';
-import { parseEdgeTarget } from '../../banks/system/edge-kinds.js';
-import { EXAMPLE_MARK, type MarkProblem, parseMarks } from '../../banks/system/marks.js';
-import { isOfNodeProtocol, listBankRequirements } from '../../banks/system/requirements.js';
-import type { System } from '../../banks/system/system.js';
 import type { Requirement } from '../../history/requirement.js';
+import { parseEdgeTarget } from '../../system/edge-kinds.js';
+import { EXAMPLE_MARK, type MarkProblem, parseMarks } from '../../system/marks.js';
+import { isOfNodeProtocol, listBankRequirements } from '../../system/requirements.js';
+import type { System } from '../../system/system.js';
 import { createScenarioDocument } from '../document.js';
 import { listArgumentNames } from '../edges/basis.js';
 import { ScenarioError } from '../scenario-error.js';

@@ -2,11 +2,11 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ConfigError } from '../../banks/system/system.js';
-import { SystemFileError } from '../../run/clients/system-file-error.js';
-import { utilityOptions } from '../../support/child-processes.js';
+import { utilityOptions } from '../../support/processes/child-processes.js';
 import { isTypeScriptFile, requireModuleFile } from '../../support/typescript/user-modules.js';
-import { withoutProcessExit } from '../../support/user-code-guards.js';
+import { SystemFileError } from '../../support/user-code/system-file-error.js';
+import { withoutProcessExit } from '../../support/user-code/user-code-guards.js';
+import { ConfigError } from '../../system/system.js';
 import { ScenarioError } from '../scenario-error.js';
 
 const LOAD_PROBLEMS: Readonly<Record<string, string>> = {

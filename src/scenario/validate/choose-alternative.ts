@@ -1,4 +1,4 @@
-import { joinWithOr } from '../../support/format-text.js';
+import { joinWithOr } from '../../support/text/format-text.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 import type { FieldError } from './field-error.js';
 import { describeChoices, quoteYamlValue } from './phrases.js';

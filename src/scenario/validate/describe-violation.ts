@@ -1,7 +1,7 @@
-import { didYouMean } from '../../support/did-you-mean.js';
-import { joinWithAnd } from '../../support/format-text.js';
-import { pluralize } from '../../support/pluralize.js';
-import { additionalKeys } from '../../support/schema-fast-path.js';
+import { additionalKeys } from '../../support/data/schema-fast-path.js';
+import { didYouMean } from '../../support/text/did-you-mean.js';
+import { joinWithAnd } from '../../support/text/format-text.js';
+import { pluralize } from '../../support/text/pluralize.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 import { coerceString } from './coerce.js';
 import type { FieldError, FieldPath, FractionAt } from './field-error.js';

@@ -1,8 +1,8 @@
 import { DURATION_UNITS } from '../../hosts/node-api/duration.js';
-import { collapseRanges } from '../../support/collapse-ranges.js';
-import { didYouMean } from '../../support/did-you-mean.js';
-import { joinWithOr, truncateText } from '../../support/format-text.js';
-import { escapeUnicodeSpaces } from '../../support/unicode-spaces.js';
+import { collapseRanges } from '../../support/text/collapse-ranges.js';
+import { didYouMean } from '../../support/text/did-you-mean.js';
+import { joinWithOr, truncateText } from '../../support/text/format-text.js';
+import { escapeUnicodeSpaces } from '../../support/text/unicode-spaces.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 
 /** Messages truncate longer lists. */

@@ -1,4 +1,4 @@
-import { didYouMean } from '../../support/did-you-mean.js';
+import { didYouMean } from '../../support/text/did-you-mean.js';
 import type { FieldError } from './field-error.js';
 import { describeChoices, quoteYamlValue } from './phrases.js';
 

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { createAjv } from '../../support/schema-fast-path.js';
+import { createAjv } from '../../support/data/schema-fast-path.js';
 import type { FieldError, FieldPath } from './field-error.js';
 import { withSuggestion } from './field-error.js';
 import { createSchemaValidator } from './validator.js';

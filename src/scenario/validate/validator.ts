@@ -1,4 +1,4 @@
-import { isCertainlyValid } from '../../support/schema-fast-path.js';
+import { isCertainlyValid } from '../../support/data/schema-fast-path.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 import { chooseAlternative } from './choose-alternative.js';
 import { describeViolation, invalidValue } from './describe-violation.js';

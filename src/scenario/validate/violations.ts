@@ -4,8 +4,8 @@
  * keyword that neither knows, as a user's schema may have, is compiled by Ajv, and then on its own.
  */
 import type { Ajv, ValidateFunction } from 'ajv';
-import { additionalKeys, createAjv, testKeyword } from '../../support/schema-fast-path.js';
-import { compileUserPattern } from '../../support/user-pattern.js';
+import { additionalKeys, createAjv, testKeyword } from '../../support/data/schema-fast-path.js';
+import { compileUserPattern } from '../../support/patterns/user-pattern.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 import type { FieldPath, FractionAt } from './field-error.js';
 

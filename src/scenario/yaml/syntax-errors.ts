@@ -1,4 +1,4 @@
-import { findUnicodeSpace } from '../../support/unicode-spaces.js';
+import { findUnicodeSpace } from '../../support/text/unicode-spaces.js';
 
 /** Reports an error at a text offset. */
 export type ReportYamlError = (offset: number, message: string, expected?: string, nearest?: string) => void;

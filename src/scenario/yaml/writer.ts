@@ -1,5 +1,5 @@
 import { isExactNumber, isJsonContainer } from '../../support/exact-numbers.js';
-import { withPlaceholders } from '../../support/secret-placeholders.js';
+import { withPlaceholders } from '../../support/secrets/secret-placeholders.js';
 import { withPlanDigest } from '../plan-digest.js';
 import { parsePlainScalar } from './scalar.js';
 

@@ -7,7 +7,7 @@ import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type * as Esbuild from 'esbuild';
-import { pruneCache } from '../user-cache.js';
+import { pruneCache } from '../files/user-cache.js';
 import { type CompileResult, openRunnerCompiler, runnerFormatOf } from './compiler.js';
 import type { ModuleFormat } from './project.js';
 import type { TypeScriptRunner } from './runner-command.js';

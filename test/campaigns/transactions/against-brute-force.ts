@@ -1,4 +1,4 @@
-import { ISOLATION_LEVELS, type IsolationLevel } from '../../../checkers/serializability/levels.js';
+import { ISOLATION_LEVELS, type IsolationLevel } from '../../../checkers/engines/transactions/levels.js';
 import type { SeedTally } from '../../../src/features/search/explore/tally.js';
 import type { Transactions } from '../../../src/history/transactions/model.js';
 import { generateTransactions } from '../../generators/transactions/columns.js';

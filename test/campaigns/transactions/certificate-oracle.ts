@@ -1,4 +1,4 @@
-import { clientOrderOf, ISOLATION_LEVELS, type IsolationLevel } from '../../../checkers/serializability/levels.js';
+import { clientOrderOf, ISOLATION_LEVELS, type IsolationLevel } from '../../../checkers/engines/transactions/levels.js';
 import type { Certificate, CycleCertificate, CycleEdge } from '../../../src/history/certificate.js';
 import { MICRO_OP, type Transactions, TX_OUTCOME } from '../../../src/history/transactions/model.js';
 import {

@@ -1,8 +1,8 @@
-import { createSearchBudget } from '../../../checkers/core/search-budget.js';
-import { checkKnownOrder } from '../../../checkers/serializability/known-order/check.js';
-import type { IsolationLevel } from '../../../checkers/serializability/levels.js';
-import type { IsolationResult } from '../../../checkers/serializability/result.js';
-import { checkUnknownOrder } from '../../../checkers/serializability/unknown-order/check.js';
+import { createSearchBudget } from '../../../checkers/base/search-budget.js';
+import { checkKnownOrder } from '../../../checkers/engines/transactions/known-order/check.js';
+import type { IsolationLevel } from '../../../checkers/engines/transactions/levels.js';
+import type { IsolationResult } from '../../../checkers/engines/transactions/result.js';
+import { checkUnknownOrder } from '../../../checkers/engines/transactions/unknown-order/check.js';
 import { findCertificateFlaw } from '../../../src/features/logs/verify/verify.js';
 import type { Transactions } from '../../../src/history/transactions/model.js';
 import { inferSoleWriters } from '../../../src/history/transactions/sole-writers.js';

@@ -1,4 +1,4 @@
-import { ANOMALY_DESCRIPTIONS } from '../../../checkers/serializability/anomalies.js';
+import { ANOMALY_DESCRIPTIONS } from '../../../checkers/engines/transactions/anomalies.js';
 import type { SeedTally } from '../../../src/features/search/explore/tally.js';
 import type { CampaignAnalysis } from '../campaign.js';
 import { ANOMALY_COUNT_PREFIX } from './tally.js';

@@ -1,4 +1,4 @@
-import { ISOLATION_LEVELS, type IsolationLevel } from '../../../checkers/serializability/levels.js';
+import { ISOLATION_LEVELS, type IsolationLevel } from '../../../checkers/engines/transactions/levels.js';
 import type { SeedTally } from '../../../src/features/search/explore/tally.js';
 import { memorySink } from '../../../src/history/io/recorder/sinks.js';
 import { LOG_FORMATS } from '../../../src/history/logs/read-log.js';

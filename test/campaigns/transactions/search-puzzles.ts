@@ -1,4 +1,4 @@
-import type { IsolationLevel } from '../../../checkers/serializability/levels.js';
+import type { IsolationLevel } from '../../../checkers/engines/transactions/levels.js';
 import type { SeedTally } from '../../../src/features/search/explore/tally.js';
 import { createTransactionsBuilder } from '../../../src/history/transactions/builder.js';
 import { type Transactions, TX_OUTCOME } from '../../../src/history/transactions/model.js';

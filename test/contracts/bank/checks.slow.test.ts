@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { violatedRules } from '../../../checkers/core/expected-verdict.js';
-import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
+import { violationsInReportOrder } from '../../../checkers/base/violation-order.js';
+import { violatedRules } from '../../../checkers/verdict/expected-verdict.js';
 import type { RunResult } from '../../../src/run/result.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { expectGolden } from '../../support/golden.js';

@@ -1,12 +1,12 @@
 import type { BankConfig } from '../../../src/banks/bank/config.js';
 import { bank } from '../../../src/banks/bank/system.js';
-import type { System } from '../../../src/banks/system/system.js';
 import { shrink } from '../../../src/features/search/shrink/shrink.js';
 import type { Message } from '../../../src/hosts/node-api/message.js';
 import type { NodeProgram } from '../../../src/hosts/node-api/program.js';
 import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
 import { runInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
+import type { System } from '../../../src/system/system.js';
 import { expectCheckAgrees } from '../../support/run/check-agreement.js';
 
 /** Acknowledges every transfer and moves no money. */

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { violatedRules } from '../../../checkers/core/expected-verdict.js';
+import { violatedRules } from '../../../checkers/verdict/expected-verdict.js';
 import { branchBank } from '../../../src/banks/branch-bank/system.js';
 import { openScenario } from '../../../src/run/open-scenario.js';
 import { runInSimulation } from '../../../src/run/simulate-in-memory.js';

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runChecker } from '../../../checkers/core/run-checker.js';
-import type { Verdict } from '../../../checkers/core/verdict.js';
+import type { Verdict } from '../../../checkers/base/verdict.js';
 import { CHECKER_ALIASES, CHECKERS } from '../../../checkers/registry.js';
+import { runChecker } from '../../../checkers/verdict/run-checker.js';
 import { HistoryError } from '../../../src/history/io/errors.js';
 import { parseHistory } from '../../../src/history/io/read.js';
 import { testdataOf } from '../../support/checkers/checker-folder.js';

@@ -1,5 +1,5 @@
-import { violatedRules } from '../../../checkers/core/expected-verdict.js';
-import { runCheckers } from '../../../checkers/core/run-checkers.js';
+import { violatedRules } from '../../../checkers/verdict/expected-verdict.js';
+import { runCheckers } from '../../../checkers/verdict/run-checkers.js';
 import { editableEventsOf } from '../../../src/features/selftest/editable-event.js';
 import { createHistoryEditor } from '../../../src/features/selftest/history-editor.js';
 import type { History } from '../../../src/history/history.js';

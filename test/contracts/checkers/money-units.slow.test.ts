@@ -1,8 +1,8 @@
 /** The law of exact money: a ledger's verdicts depend neither on its unit, nor on money that no request can reach. */
 
-import { nodeAt } from '../../../checkers/analysis/incarnations.js';
-import { runChecker } from '../../../checkers/core/run-checker.js';
+import { nodeAt } from '../../../checkers/evidence/events/incarnations.js';
 import { CHECKERS } from '../../../checkers/registry.js';
+import { runChecker } from '../../../checkers/verdict/run-checker.js';
 import type { History } from '../../../src/history/history.js';
 import { addExact, type ExactNumber, findCommonUnit, parseExactNumber } from '../../../src/support/exact-numbers.js';
 import { toLedgerHistory } from '../../support/open-bank/ledger-updates.js';

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { createCheckerRequest, runCheckers } from '../../../checkers/core/run-checkers.js';
+import { createCheckerRequest, runCheckers } from '../../../checkers/verdict/run-checkers.js';
 import {
   RESHARDING_ACCOUNTS,
   type ReshardingAction,

@@ -1,10 +1,10 @@
 import * as fc from 'fast-check';
-import type { Checker } from '../../../checkers/core/checker.js';
-import { runChecker } from '../../../checkers/core/run-checker.js';
+import type { Checker } from '../../../checkers/base/checker.js';
 import { monotonicReads } from '../../../checkers/more/monotonic-reads/checker.js';
 import { monotonicWrites } from '../../../checkers/more/monotonic-writes/checker.js';
 import { writesFollowReads } from '../../../checkers/more/writes-follow-reads/checker.js';
 import { readYourWrites } from '../../../checkers/read-your-writes/checker.js';
+import { runChecker } from '../../../checkers/verdict/run-checker.js';
 import type { EventLine } from '../../../src/history/event.js';
 import type { SystemSpec } from '../../../src/history/header.js';
 import { historyFromEvents, minimalHeader } from '../../../src/history/io/hand-written.js';

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { runChecker } from '../../../checkers/core/run-checker.js';
 import { CHECKERS } from '../../../checkers/registry.js';
+import { runChecker } from '../../../checkers/verdict/run-checker.js';
 import type { History } from '../../../src/history/history.js';
 import { HistoryError } from '../../../src/history/io/errors.js';
 import { parseHistory } from '../../../src/history/io/read.js';

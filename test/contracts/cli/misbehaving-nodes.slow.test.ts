@@ -7,7 +7,7 @@ import type { History } from '../../../src/history/history.js';
 import { readHistoryFile } from '../../../src/history/io/read.js';
 import { findNatsServer } from '../../../src/nats/find-server.js';
 import { compiledEntry, PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import { guardFolder, removeGuardedFolder } from '../../../src/support/process-groups.js';
+import { guardFolder, removeGuardedFolder } from '../../../src/support/processes/process-groups.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 

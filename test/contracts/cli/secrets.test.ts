@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { serializeTraffic, TRAFFIC_FILE } from '../../../src/features/clusters/traffic/traffic-file.js';
-import { addSecretVariables, resetSecrets } from '../../../src/support/redact.js';
+import { addSecretVariables, resetSecrets } from '../../../src/support/secrets/redact.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { checkModelTrial } from '../../support/history/trial-histories.js';
 import { unpackPage } from '../../support/report/unpack-page.js';

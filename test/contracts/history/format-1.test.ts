@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { countAsPassIfHeld } from '../../../checkers/core/exercise/hazards.js';
-import { runCheckers } from '../../../checkers/core/run-checkers.js';
+import { countAsPassIfHeld } from '../../../checkers/base/hazards.js';
+import { runCheckers } from '../../../checkers/verdict/run-checkers.js';
 import { findCertificateFlaw } from '../../../src/features/logs/verify/verify.js';
 import type { Certificate } from '../../../src/history/certificate.js';
 import type { History } from '../../../src/history/history.js';

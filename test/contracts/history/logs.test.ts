@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runCheckers } from '../../../checkers/core/run-checkers.js';
+import { runCheckers } from '../../../checkers/verdict/run-checkers.js';
 import { detectLogFormat, LOG_FORMATS } from '../../../src/history/logs/read-log.js';
 import { createLogSource } from '../../../src/history/logs/source.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';

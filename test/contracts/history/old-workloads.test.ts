@@ -1,12 +1,12 @@
 import { join } from 'node:path';
-import { violatedRules } from '../../../checkers/core/expected-verdict.js';
-import { runCheckers } from '../../../checkers/core/run-checkers.js';
+import { violatedRules } from '../../../checkers/verdict/expected-verdict.js';
+import { runCheckers } from '../../../checkers/verdict/run-checkers.js';
 import { SYSTEMS } from '../../../src/banks/registry.js';
-import type { System } from '../../../src/banks/system/system.js';
 import { readHistoryFile } from '../../../src/history/io/read.js';
 import { parseRecordedScenario } from '../../../src/run/open-scenario.js';
 import { checkInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import type { System } from '../../../src/system/system.js';
 import { correctNodeOf } from '../../support/saboteurs/correct-nodes.js';
 
 // Earlier releases wrote these histories. The first four have paced workloads, and no `workloadRevision`. The banks have

@@ -6,7 +6,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { violatedRules } from '../../../checkers/core/expected-verdict.js';
+import { violatedRules } from '../../../checkers/verdict/expected-verdict.js';
 import { openScenario } from '../../../src/run/open-scenario.js';
 import { runInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';

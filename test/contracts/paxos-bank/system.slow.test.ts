@@ -1,4 +1,4 @@
-import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
+import { rowsOfKind } from '../../../checkers/evidence/events/event-index.js';
 import { paxosBank } from '../../../src/banks/paxos-bank/system.js';
 import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
 import { checkInSimulation } from '../../../src/run/simulate-in-memory.js';

@@ -2,13 +2,13 @@
 
 import { CHECKERS } from '../../../checkers/registry.js';
 import { BANK_SYSTEMS } from '../../../src/banks/registry.js';
-import { requirementsOf } from '../../../src/banks/system/requirements.js';
 import { planRequirements } from '../../../src/conform/plan-requirements.js';
 import { openConformanceScenarios } from '../../../src/conform/select-scenarios.js';
 import { scenarioNameOf } from '../../../src/report/report.js';
 import { findOwnerOfRule } from '../../../src/report/requirements.js';
 import { listStepOperations } from '../../../src/run/expectations.js';
 import { isPeer, type Scenario } from '../../../src/scenario/scenario.js';
+import { requirementsOf } from '../../../src/system/requirements.js';
 import { readSystemReadme } from '../../support/systems/readme-contract.js';
 import type { RequirementBugs } from '../../support/systems/requirement-bugs.js';
 import { BANK_REQUIREMENT_BUGS } from '../bank/requirement-bugs.js';

@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SYSTEMS } from '../../../src/banks/registry.js';
-import type { SingleRequestOperation } from '../../../src/run/clients/operation.js';
 import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
 import { runScenario } from '../../../src/run/run.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
+import type { SingleRequestOperation } from '../../../src/system/clients/operation.js';
 import { findMalformationProblems, formatMalformation, listMalformations } from '../../support/run/malformed-nodes.js';
 
 /** A sample of the `malformed-nodes` campaign. */

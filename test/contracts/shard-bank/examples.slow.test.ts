@@ -1,7 +1,7 @@
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { violatedRules } from '../../../checkers/core/expected-verdict.js';
+import { violatedRules } from '../../../checkers/verdict/expected-verdict.js';
 import { openScenario } from '../../../src/run/open-scenario.js';
 import { runScenario } from '../../../src/run/run.js';
 import { withClientCommand, withNodeCommand } from '../../../src/scenario/overrides.js';

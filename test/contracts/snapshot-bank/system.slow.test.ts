@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { isBlocking } from '../../../checkers/core/obligations/obligation.js';
+import { isBlocking } from '../../../checkers/base/obligation.js';
 import { SYSTEMS } from '../../../src/banks/registry.js';
 import { snapshotBank } from '../../../src/banks/snapshot-bank/system.js';
 import { replayNodes } from '../../../src/features/search/replay/replay-nodes.js';

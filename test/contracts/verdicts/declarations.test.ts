@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
-import { OBLIGATION_KINDS } from '../../../checkers/core/obligations/obligation.js';
+import { OBLIGATION_KINDS } from '../../../checkers/base/obligation.js';
 import { CHECKERS } from '../../../checkers/registry.js';
 import { SYSTEMS } from '../../../src/banks/registry.js';
 import { createFullProgram } from '../../../src/cli/program.js';
-import { FAULTS } from '../../../src/run/faults/registry.js';
 import { editorSchema } from '../../../src/scenario/schema/scenario.js';
 import { systemEditorSchema } from '../../../src/scenario/system-file/schema.js';
+import { FAULTS } from '../../../src/system/faults/registry.js';
 import { DECLARATIONS, under } from './declarations.js';
 
 /** The keys under these belong to one built-in system. */

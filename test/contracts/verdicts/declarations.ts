@@ -1,4 +1,4 @@
-import type { ObligationKind } from '../../../checkers/core/obligations/obligation.js';
+import type { ObligationKind } from '../../../checkers/base/obligation.js';
 
 /**
  * What each key of a scenario or system file, and each flag, means for the verdict:

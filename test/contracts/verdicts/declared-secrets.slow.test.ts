@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import { resetSecrets } from '../../../src/support/redact.js';
+import { resetSecrets } from '../../../src/support/secrets/redact.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { inProject, type Project, runProject } from '../../support/verdicts/project.js';
 

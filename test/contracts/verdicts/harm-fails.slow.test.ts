@@ -10,13 +10,13 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import * as fc from 'fast-check';
-import { violatedRules } from '../../../checkers/core/expected-verdict.js';
-import type { Verdict } from '../../../checkers/core/verdict.js';
+import type { Verdict } from '../../../checkers/base/verdict.js';
+import { violatedRules } from '../../../checkers/verdict/expected-verdict.js';
 import { BANK_SYSTEMS } from '../../../src/banks/registry.js';
-import { requirementsOf } from '../../../src/banks/system/requirements.js';
 import { formatBaseline } from '../../../src/conform/baseline/baseline-file.js';
 import { openScenario } from '../../../src/run/open-scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { requirementsOf } from '../../../src/system/requirements.js';
 import { runCli } from '../../support/cli/run-cli.js';
 
 const root = mkdtempSync(join(tmpdir(), 'touchstone-law-'));

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
-import { concludeObligations, RUN_COMPLETES } from '../../../checkers/core/obligations/conclude.js';
-import { decideRuns, mergeRuns } from '../../../checkers/core/obligations/many-runs.js';
-import { type Obligation, obligate } from '../../../checkers/core/obligations/obligation.js';
-import type { Verdict } from '../../../checkers/core/verdict.js';
+import { type Obligation, obligate } from '../../../checkers/base/obligation.js';
+import type { Verdict } from '../../../checkers/base/verdict.js';
+import { concludeObligations, RUN_COMPLETES } from '../../../checkers/verdict/obligations/conclude.js';
+import { decideRuns, mergeRuns } from '../../../checkers/verdict/obligations/many-runs.js';
 import { exitCodeOf, outcomeOfExitCode, worstExitCode } from '../../../src/app/exit-code.js';
 import { createSeedMerger } from '../../../src/conform/seed-merger.js';
 import { evaluateExploration } from '../../../src/features/search/explore/search-obligations.js';

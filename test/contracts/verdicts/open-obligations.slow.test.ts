@@ -1,4 +1,4 @@
-import type { ObligationKind } from '../../../checkers/core/obligations/obligation.js';
+import type { ObligationKind } from '../../../checkers/base/obligation.js';
 import { testCluster } from '../../support/verdicts/expect-result.js';
 import { inProject, type Project, withBug, withScenario, withSystem } from '../../support/verdicts/project.js';
 import { BANK, createShop, ID_CLUSTER, REGISTER, SET, SHOP, withSteps } from '../../support/verdicts/projects.js';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { readNodeLogs } from '../../../src/app/reports/node-logs.js';
 import { whyNoLossyDisk, whyNoNamespaces } from '../../../src/features/clusters/members/requirements.js';
 import { readHistoryFile } from '../../../src/history/io/read.js';
-import { whyNotRunnable } from '../../../src/support/executable-check.js';
+import { whyNotRunnable } from '../../../src/support/processes/executable-check.js';
 import { type ClusterProject, runClusterProject } from '../../support/run/cluster-project.js';
 
 /** The network, disks, processes and files of members. The scenarios have steps, so that no result depends on timing. */

@@ -1,5 +1,5 @@
-import { runChecker } from '../../../checkers/core/run-checker.js';
 import { CHECKERS } from '../../../checkers/registry.js';
+import { runChecker } from '../../../checkers/verdict/run-checker.js';
 import type { History } from '../../../src/history/history.js';
 import {
   CHANNEL_STYLES,

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { run as runInLibrary } from '../../../src/api/run.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import { addSecretVariables } from '../../../src/support/redact.js';
+import { addSecretVariables } from '../../../src/support/secrets/redact.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';

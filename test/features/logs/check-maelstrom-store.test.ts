@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Verdict } from '../../../checkers/core/verdict.js';
+import type { Verdict } from '../../../checkers/base/verdict.js';
 import { runCli } from '../../support/cli/run-cli.js';
 
 /** The logs here have the shapes that Maelstrom's clients produce, with a partition in each. */

@@ -1,8 +1,8 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { runChecker } from '../../../checkers/core/run-checker.js';
-import type { Verdict } from '../../../checkers/core/verdict.js';
+import type { Verdict } from '../../../checkers/base/verdict.js';
+import { runChecker } from '../../../checkers/verdict/run-checker.js';
 import type { CustomModel } from '../../../src/app/user-model.js';
 import { readJepsen } from '../../../src/features/logs/formats/jepsen/read.js';
 import { adaptCustomModel } from '../../../src/features/logs/models/custom-model.js';

@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { uncheckedFindings } from '../../../checkers/core/findings.js';
-import { runChecker } from '../../../checkers/core/run-checker.js';
-import { explainWithStates } from '../../../checkers/more/linearizability/general-partition.js';
+import { uncheckedFindings } from '../../../checkers/base/findings.js';
+import { explainWithStates } from '../../../checkers/engines/order/general-partition.js';
 import { uniqueIds } from '../../../checkers/more/unique-ids/checker.js';
+import { runChecker } from '../../../checkers/verdict/run-checker.js';
 import { historyFromEvents } from '../../../src/history/io/hand-written.js';
 import { runCli } from '../../support/cli/run-cli.js';
 

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { violatedRules } from '../../../checkers/core/expected-verdict.js';
+import { violatedRules } from '../../../checkers/verdict/expected-verdict.js';
 import { EXIT } from '../../../src/app/exit-code.js';
 import { discardPooledProcesses } from '../../../src/features/simulators/lockstep/pool.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';

@@ -1,9 +1,5 @@
-import {
-  createRegisterModel,
-  type RegisterOp,
-  type RegisterValue,
-} from '../../../checkers/more/linearizability/registers/model.js';
-import type { TimedOp } from '../../../checkers/more/linearizability/search.js';
+import type { TimedOp } from '../../../checkers/engines/order/model.js';
+import { createRegisterModel, type RegisterOp, type RegisterValue } from '../../../checkers/engines/registers/model.js';
 
 export const REGISTER_KINDS = ['register', 'lock', 'text'] as const;
 export type RegisterKind = (typeof REGISTER_KINDS)[number];

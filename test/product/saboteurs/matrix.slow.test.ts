@@ -1,6 +1,5 @@
 import { Command } from 'commander';
 import { SYSTEMS } from '../../../src/banks/registry.js';
-import type { System } from '../../../src/banks/system/system.js';
 import { addMaelstromFlags, type MaelstromFlags } from '../../../src/features/maelstrom/command/test-flags.js';
 import { buildMaelstromScenario } from '../../../src/features/maelstrom/command/test-scenario.js';
 import { MAELSTROM_SYSTEMS } from '../../../src/features/maelstrom/workloads/workloads.js';
@@ -8,6 +7,7 @@ import type { NodeProgram } from '../../../src/hosts/node-api/program.js';
 import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
 import { checkInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
+import type { System } from '../../../src/system/system.js';
 import { correctNodeOf } from '../../support/saboteurs/correct-nodes.js';
 import { LEGAL } from '../../support/saboteurs/legal.js';
 import {

@@ -5,7 +5,7 @@ import { globSync } from 'tinyglobby';
 import { toSatisfy } from '../../../src/api/jest.js';
 import { run } from '../../../src/api/run.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import { addSecrets, resetSecrets } from '../../../src/support/redact.js';
+import { addSecrets, resetSecrets } from '../../../src/support/secrets/redact.js';
 import { runCli } from '../../support/cli/run-cli.js';
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'many-runs-')));

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runChecker } from '../../../checkers/core/run-checker.js';
 import { CHECKER_ALIASES, CHECKERS } from '../../../checkers/registry.js';
+import { runChecker } from '../../../checkers/verdict/run-checker.js';
 import { parseHistory } from '../../../src/history/io/read.js';
 import { integerIn, keyedRandom, randomSequence } from '../../../src/hosts/node-api/random.js';
 import { testdataOf } from './checker-folder.js';

@@ -1,6 +1,6 @@
-import { violatedRules } from '../../../checkers/core/expected-verdict.js';
-import { runCheckers } from '../../../checkers/core/run-checkers.js';
-import type { Verdict } from '../../../checkers/core/verdict.js';
+import type { Verdict } from '../../../checkers/base/verdict.js';
+import { violatedRules } from '../../../checkers/verdict/expected-verdict.js';
+import { runCheckers } from '../../../checkers/verdict/run-checkers.js';
 import { type EditableEvent, editableEventsOf } from '../../../src/features/selftest/editable-event.js';
 import { createHistoryEditor, type HistoryEditor } from '../../../src/features/selftest/history-editor.js';
 import type { History } from '../../../src/history/history.js';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Findings } from '../../../checkers/core/checker.js';
+import type { Findings } from '../../../checkers/base/checker.js';
 import { CHECKERS } from '../../../checkers/registry.js';
 import { parseHistory } from '../../../src/history/io/read.js';
 import { testdataOf } from './checker-folder.js';

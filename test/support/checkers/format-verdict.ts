@@ -1,4 +1,4 @@
-import type { Verdict } from '../../../checkers/core/verdict.js';
+import type { Verdict } from '../../../checkers/base/verdict.js';
 
 /** Lists everything that a verdict says, as indented lines of a golden file. */
 export function formatWholeVerdict({ violations, coverage, why: unknown, remedy }: Verdict): string {

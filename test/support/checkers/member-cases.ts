@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import type { Checker } from '../../../checkers/core/checker.js';
-import { hasHeld } from '../../../checkers/core/exercise/hazards.js';
-import { runChecker } from '../../../checkers/core/run-checker.js';
+import type { Checker } from '../../../checkers/base/checker.js';
+import { hasHeld } from '../../../checkers/base/hazards.js';
+import { runChecker } from '../../../checkers/verdict/run-checker.js';
 import type { Header, SystemSpec } from '../../../src/history/header.js';
 import { expectGolden } from '../golden.js';
 import { testdataOf } from './checker-folder.js';

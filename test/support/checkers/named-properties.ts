@@ -25,7 +25,7 @@ export const SHARED_CHECKER_TESTS = [
   'test/contracts/verdicts/hazards.slow.test.ts',
 ];
 
-const MEMBER_TESTS = 'checkers/core/member-evidence.test.ts';
+const MEMBER_TESTS = 'checkers/verdict/member-evidence.test.ts';
 const OTHER_TESTS: Readonly<Record<string, readonly string[]>> = {
   'read-your-writes': ['test/contracts/checkers/session-guarantees.slow.test.ts'],
   'causal-delivery': [MEMBER_TESTS],

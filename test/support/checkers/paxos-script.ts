@@ -1,5 +1,5 @@
-import { nodeAt } from '../../../checkers/analysis/incarnations.js';
-import type { Explanation } from '../../../checkers/core/findings.js';
+import type { Explanation } from '../../../checkers/base/findings.js';
+import { nodeAt } from '../../../checkers/evidence/events/incarnations.js';
 import type { Header } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { type HandWrittenEvent, historyFromEvents, minimalHeader } from '../../../src/history/io/hand-written.js';

@@ -1,4 +1,4 @@
-import type { Checker } from '../../../checkers/core/checker.js';
+import type { Checker } from '../../../checkers/base/checker.js';
 import type { EventLine } from '../../../src/history/event.js';
 import { historyFromEvents } from '../../../src/history/io/hand-written.js';
 import { createSplitMixRandom } from '../transactions/random-transactions.js';

@@ -1,6 +1,6 @@
-import { adaptCustomChecker } from '../../../checkers/core/custom-checker.js';
-import type { Rules } from '../../../checkers/core/rules/types.js';
-import { runChecker } from '../../../checkers/core/run-checker.js';
+import { adaptCustomChecker } from '../../../checkers/verdict/custom-checker.js';
+import type { Rules } from '../../../checkers/verdict/rules/types.js';
+import { runChecker } from '../../../checkers/verdict/run-checker.js';
 import { WHOLE_RESULT } from '../../../src/history/event.js';
 import type { Header } from '../../../src/history/header.js';
 import { type HandWrittenEvent, historyFromEvents } from '../../../src/history/io/hand-written.js';

@@ -1,7 +1,7 @@
-import type { ClientGuarantee } from '../../../checkers/analysis/stores/anomalies.js';
-import { runChecker } from '../../../checkers/core/run-checker.js';
-import type { Verdict } from '../../../checkers/core/verdict.js';
+import type { Verdict } from '../../../checkers/base/verdict.js';
+import type { ClientGuarantee } from '../../../checkers/engines/stores/anomalies.js';
 import { CHECKERS } from '../../../checkers/registry.js';
+import { runChecker } from '../../../checkers/verdict/run-checker.js';
 import type { Header } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { type HandWrittenEvent, historyFromEvents } from '../../../src/history/io/hand-written.js';

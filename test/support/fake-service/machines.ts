@@ -1,6 +1,6 @@
 import { ADAPTER_NAME } from '../../../src/history/event.js';
 import { EPOCH_SECONDS } from '../../../src/hosts/sim/clock.js';
-import type { PlannedFault } from '../../../src/run/faults/fault.js';
+import type { PlannedFault } from '../../../src/system/faults/fault.js';
 import { createFakeNetwork, type FakeClock, type FakeNetwork, type FakeRequest, type OnReply } from './network.js';
 import type { FakeMember, FakeOperation, FakeReply, FakeService, FakeTask, StoreCommand, StubCall } from './program.js';
 import { createFakeStore } from './store.js';

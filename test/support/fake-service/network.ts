@@ -2,7 +2,7 @@ import { createWireWatch } from '../../../src/features/clusters/supervision/wire
 import type { WireMessage } from '../../../src/features/simulators/network/wire.js';
 import type { TrafficExchange } from '../../../src/history/exchange.js';
 import { type DurationDistribution, sampleDuration } from '../../../src/hosts/node-api/duration.js';
-import type { PlannedFault } from '../../../src/run/faults/fault.js';
+import type { PlannedFault } from '../../../src/system/faults/fault.js';
 
 /**
  * The network of a fake service, in virtual time. Each message takes a millisecond, and is first shown to the trials. A fault that

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { concludeRun } from '../../../checkers/core/obligations/conclude.js';
-import { isNote } from '../../../checkers/core/obligations/obligation.js';
-import { runChecker } from '../../../checkers/core/run-checker.js';
+import { isNote } from '../../../checkers/base/obligation.js';
+import { concludeRun } from '../../../checkers/verdict/obligations/conclude.js';
+import { runChecker } from '../../../checkers/verdict/run-checker.js';
 import {
   createFirstAnswerWatch,
   type FirstAnswerWatch,
@@ -25,9 +25,7 @@ import { historyFromEvents } from '../../../src/history/io/hand-written.js';
 import { parseHistory } from '../../../src/history/io/read.js';
 import type { CompareSettings } from '../../../src/history/trial-events.js';
 import { createEventQueue } from '../../../src/hosts/sim/event-queue.js';
-import type { ClientSession, OperationCompletion } from '../../../src/run/clients/session.js';
 import { createScenarioDriver } from '../../../src/run/drivers/scenario-driver.js';
-import type { PlannedFault } from '../../../src/run/faults/fault.js';
 import { createRunHeader } from '../../../src/run/header.js';
 import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
 import { openSystemFile } from '../../../src/run/open-system.js';
@@ -35,6 +33,8 @@ import type { RunResult } from '../../../src/run/result.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 import type { Scenario } from '../../../src/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import type { ClientSession, OperationCompletion } from '../../../src/system/clients/session.js';
+import type { PlannedFault } from '../../../src/system/faults/fault.js';
 import { createFakeMachines, MEMBER } from './machines.js';
 import type { FakeClock } from './network.js';
 import type { FakeOperation, FakeService } from './program.js';

@@ -1,5 +1,5 @@
-import { concludeRun } from '../../../checkers/core/obligations/conclude.js';
-import { runChecker } from '../../../checkers/core/run-checker.js';
+import { concludeRun } from '../../../checkers/verdict/obligations/conclude.js';
+import { runChecker } from '../../../checkers/verdict/run-checker.js';
 import { compare } from '../../../src/features/services/compare/checker.js';
 import type { EventLine } from '../../../src/history/event.js';
 import { historyFromEvents } from '../../../src/history/io/hand-written.js';

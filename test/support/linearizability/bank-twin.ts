@@ -1,5 +1,5 @@
-import type { AccountGroup, BankOp } from '../../../checkers/more/linearizability/bank/model.js';
-import type { TimedOp } from '../../../checkers/more/linearizability/search.js';
+import type { AccountGroup, BankOp } from '../../../checkers/engines/bank/linearization/model.js';
+import type { TimedOp } from '../../../checkers/engines/order/model.js';
 
 /**
  * The reference for the bank searches. It tries every order, and shares no code with the bank model: it tracks each

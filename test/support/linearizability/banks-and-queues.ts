@@ -1,7 +1,7 @@
-import { changeBy, type Leg, mergeLegs, transferLegs } from '../../../checkers/analysis/open-bank/legs.js';
-import { type AccountGroup, type BankOp, unknownBalance } from '../../../checkers/more/linearizability/bank/model.js';
-import type { QueueOp } from '../../../checkers/more/linearizability/queue/model.js';
-import type { TimedOp } from '../../../checkers/more/linearizability/search.js';
+import { type AccountGroup, type BankOp, unknownBalance } from '../../../checkers/engines/bank/linearization/model.js';
+import type { TimedOp } from '../../../checkers/engines/order/model.js';
+import type { QueueOp } from '../../../checkers/engines/queues/model.js';
+import { changeBy, type Leg, mergeLegs, transferLegs } from '../../../checkers/evidence/bank/legs.js';
 
 /** Returns a random integer from 0 to `limit` - 1. */
 type RandomBelow = (limit: number) => number;

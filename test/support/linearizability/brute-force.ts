@@ -1,4 +1,4 @@
-import type { SequentialModel, TimedOp } from '../../../checkers/more/linearizability/search.js';
+import type { SequentialModel, TimedOp } from '../../../checkers/engines/order/model.js';
 
 /** The reference for the linearizability search: it tries every order. */
 export function isLinearizableByBruteForce<State, Op>(

@@ -1,5 +1,5 @@
-import { runChecker } from '../../../checkers/core/run-checker.js';
 import { linearizability } from '../../../checkers/more/linearizability/checker.js';
+import { runChecker } from '../../../checkers/verdict/run-checker.js';
 import { detectLogFormat, LOG_FORMATS } from '../../../src/history/logs/read-log.js';
 import { createLogSource } from '../../../src/history/logs/source.js';
 

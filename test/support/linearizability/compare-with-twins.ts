@@ -1,17 +1,14 @@
-import { findBoundsViolation } from '../../../checkers/more/linearizability/bank/bounds.js';
-import { hasOptionalTransfers, toBankLedger } from '../../../checkers/more/linearizability/bank/ledger.js';
-import { createBankModel } from '../../../checkers/more/linearizability/bank/model.js';
-import { searchFromReadToRead } from '../../../checkers/more/linearizability/bank/read-to-read.js';
-import { searchBank } from '../../../checkers/more/linearizability/bank/search-bank.js';
-import { searchAnyModel } from '../../../checkers/more/linearizability/general/search.js';
-import type { PartitionSearch, SearchPartition } from '../../../checkers/more/linearizability/partition.js';
-import {
-  decideDistinctQueue,
-  hasDistinctValues,
-} from '../../../checkers/more/linearizability/queue/distinct-values.js';
-import { queueModel } from '../../../checkers/more/linearizability/queue/model.js';
-import type { SequentialModel, TimedOp } from '../../../checkers/more/linearizability/search.js';
-import { findWitnessError } from '../../../checkers/more/linearizability/witness.js';
+import { findBoundsViolation } from '../../../checkers/engines/bank/linearization/bounds.js';
+import { hasOptionalTransfers, toBankLedger } from '../../../checkers/engines/bank/linearization/ledger.js';
+import { createBankModel } from '../../../checkers/engines/bank/linearization/model.js';
+import { searchFromReadToRead } from '../../../checkers/engines/bank/linearization/read-to-read.js';
+import { searchBank } from '../../../checkers/engines/bank/linearization/search-bank.js';
+import type { SequentialModel, TimedOp } from '../../../checkers/engines/order/model.js';
+import type { PartitionSearch, SearchPartition } from '../../../checkers/engines/order/partition.js';
+import { searchAnyModel } from '../../../checkers/engines/order/search/search.js';
+import { findWitnessError } from '../../../checkers/engines/order/witness.js';
+import { decideDistinctQueue, hasDistinctValues } from '../../../checkers/engines/queues/distinct-values.js';
+import { queueModel } from '../../../checkers/engines/queues/model.js';
 import { keyedRandom, randomSequence } from '../../../src/hosts/node-api/random.js';
 import { isBankLinearizableByBruteForce } from './bank-twin.js';
 import { generateBankGroup, generateQueueTasks } from './banks-and-queues.js';

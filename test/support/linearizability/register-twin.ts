@@ -1,14 +1,14 @@
-import { tightenDeadlines } from '../../../checkers/more/linearizability/registers/deadlines.js';
-import { listFreeStartValues } from '../../../checkers/more/linearizability/registers/free-start.js';
-import { createStepMeter } from '../../../checkers/more/linearizability/registers/meter.js';
-import { createRegisterModel } from '../../../checkers/more/linearizability/registers/model.js';
-import { projectOntoValue } from '../../../checkers/more/linearizability/registers/projection.js';
-import { buildRegisterGraph } from '../../../checkers/more/linearizability/registers/register-graph.js';
-import { searchRegister } from '../../../checkers/more/linearizability/registers/search.js';
-import { buildTextGraph } from '../../../checkers/more/linearizability/registers/text-graph.js';
-import { assignCallBits, buildTimeline } from '../../../checkers/more/linearizability/registers/timeline.js';
-import { refuteWindow } from '../../../checkers/more/linearizability/registers/window.js';
-import { findWitnessError } from '../../../checkers/more/linearizability/witness.js';
+import { findWitnessError } from '../../../checkers/engines/order/witness.js';
+import { tightenDeadlines } from '../../../checkers/engines/registers/deadlines.js';
+import { listFreeStartValues } from '../../../checkers/engines/registers/free-start.js';
+import { createStepMeter } from '../../../checkers/engines/registers/meter.js';
+import { createRegisterModel } from '../../../checkers/engines/registers/model.js';
+import { projectOntoValue } from '../../../checkers/engines/registers/projection.js';
+import { buildRegisterGraph } from '../../../checkers/engines/registers/register-graph.js';
+import { searchRegister } from '../../../checkers/engines/registers/search.js';
+import { buildTextGraph } from '../../../checkers/engines/registers/text-graph.js';
+import { assignCallBits, buildTimeline } from '../../../checkers/engines/registers/timeline.js';
+import { refuteWindow } from '../../../checkers/engines/registers/window.js';
 import {
   generateRegisterHistory,
   type RandomBelow,

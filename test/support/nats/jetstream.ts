@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, type JetStreamManager, type NatsConnection } from 'nats';
 import { findNatsServer } from '../../../src/nats/find-server.js';
 import { type ServerProcess, startServerProcess } from '../../../src/nats/server-process.js';
-import { guardFolder, removeGuardedFolder } from '../../../src/support/process-groups.js';
+import { guardFolder, removeGuardedFolder } from '../../../src/support/processes/process-groups.js';
 
 /** Starts one nats-server with JetStream, or a cluster of three, on loopback. */
 

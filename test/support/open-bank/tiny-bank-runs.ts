@@ -1,4 +1,4 @@
-import type { SequentialModel, TimedOp } from '../../../checkers/more/linearizability/search.js';
+import type { SequentialModel, TimedOp } from '../../../checkers/engines/order/model.js';
 import { integerIn, keyedRandom } from '../../../src/hosts/node-api/random.js';
 import {
   applyUpdate,

@@ -1,4 +1,4 @@
-import type { Verdict } from '../../../checkers/core/verdict.js';
+import type { Verdict } from '../../../checkers/base/verdict.js';
 import type { Report } from '../../../src/report/report.js';
 
 /** Returns a report with one check of each verdict. Every field that can hold untrusted text contains `text`. */

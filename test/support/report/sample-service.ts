@@ -1,4 +1,4 @@
-import type { Violation } from '../../../checkers/core/verdict.js';
+import type { Violation } from '../../../checkers/base/verdict.js';
 import { recoverRequestFields } from '../../../src/features/clusters/traffic/traffic-file.js';
 import { ADAPTER_NAME, type EventLine } from '../../../src/history/event.js';
 import type { TrafficExchange } from '../../../src/history/exchange.js';

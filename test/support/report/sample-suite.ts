@@ -1,4 +1,4 @@
-import type { ConformanceRun } from '../../../src/conform/report/conformance-run.js';
+import type { ConformanceRun } from '../../../src/app/run/conformance-run.js';
 import type { ConformancePlan } from '../../../src/conform/report/summary.js';
 import { sampleReport, sampleVerdict } from './sample-report.js';
 

@@ -1,6 +1,6 @@
 import type { ReshardProblem } from '../../../src/banks/reshard/problem.js';
-import type { ReshardOptions } from '../../../src/banks/system/resharding.js';
 import { integerIn, keyedRandom, randomSequence } from '../../../src/hosts/node-api/random.js';
+import type { ReshardOptions } from '../../../src/system/resharding.js';
 
 export interface PlannerCase {
   problem: ReshardProblem & { transactions: string[][] };

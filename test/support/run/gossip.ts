@@ -1,11 +1,11 @@
-import { defineSystem } from '../../../src/banks/system/define-system.js';
 import type { Body, Message } from '../../../src/hosts/node-api/message.js';
 import type { Handlers, NodeProgram } from '../../../src/hosts/node-api/program.js';
-import type { SingleRequestOperation } from '../../../src/run/clients/operation.js';
 import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
 import type { RunResult } from '../../../src/run/result.js';
 import { runInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
+import type { SingleRequestOperation } from '../../../src/system/clients/operation.js';
+import { defineSystem } from '../../../src/system/define-system.js';
 
 /** How the nodes of a small open system behave. They keep a set, and send it to their peers periodically. */
 export interface Gossip {

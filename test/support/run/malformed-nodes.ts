@@ -1,5 +1,5 @@
-import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { findIncompleteReply, unreadablePublicationsOf } from '../../../checkers/more/protocol/checker.js';
+import { violatedRules } from '../../../checkers/verdict/expected-verdict.js';
 import { buildRunReport } from '../../../src/app/run/run-report.js';
 import { SYSTEMS } from '../../../src/banks/registry.js';
 import type { Body } from '../../../src/hosts/node-api/message.js';

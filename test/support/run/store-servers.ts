@@ -4,7 +4,7 @@ import { chownSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type CombinedStores, combineStores } from '../../../src/features/clusters/stores/stores.js';
-import { guardFolder, removeGuardedFolder } from '../../../src/support/process-groups.js';
+import { guardFolder, removeGuardedFolder } from '../../../src/support/processes/process-groups.js';
 import { findFreePorts } from '../nats/jetstream.js';
 
 const NOBODY = 65534;

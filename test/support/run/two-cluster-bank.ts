@@ -1,4 +1,3 @@
-import type { System } from '../../../src/banks/system/system.js';
 import type { Group, SystemSpec } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { parseHistory } from '../../../src/history/io/read.js';
@@ -8,7 +7,6 @@ import type { Body, EventFields, Message } from '../../../src/hosts/node-api/mes
 import type { NodeProgram } from '../../../src/hosts/node-api/program.js';
 import { integerIn } from '../../../src/hosts/node-api/random.js';
 import { createSimulator } from '../../../src/hosts/sim/simulator.js';
-import type { ClientContext, ClientProgram, OperationCoroutine } from '../../../src/run/clients/operation.js';
 import { createScenarioDriver } from '../../../src/run/drivers/scenario-driver.js';
 import { createRunHeader } from '../../../src/run/header.js';
 import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
@@ -17,6 +15,8 @@ import { superviseNodes } from '../../../src/run/runner/participants.js';
 import { createRunner } from '../../../src/run/runner/runner.js';
 import { builtInProgram } from '../../../src/run/user-programs.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
+import type { ClientContext, ClientProgram, OperationCoroutine } from '../../../src/system/clients/operation.js';
+import type { System } from '../../../src/system/system.js';
 
 /**
  * A test bank with two clusters of ten accounts each. The client performs a transfer itself: it debits one account with

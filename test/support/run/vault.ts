@@ -1,4 +1,3 @@
-import type { System } from '../../../src/banks/system/system.js';
 import type { History } from '../../../src/history/history.js';
 import { parseHistory } from '../../../src/history/io/read.js';
 import { memorySink } from '../../../src/history/io/recorder/sinks.js';
@@ -11,6 +10,7 @@ import { superviseNodes } from '../../../src/run/runner/participants.js';
 import { createRunner } from '../../../src/run/runner/runner.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 import type { Scenario } from '../../../src/scenario/scenario.js';
+import type { System } from '../../../src/system/system.js';
 
 /**
  * A test system for the simulated disk: one node that stores entries in a log and is crashed repeatedly while clients

@@ -1,7 +1,7 @@
-import type { System } from '../../../src/banks/system/system.js';
 import { ERROR_CODES } from '../../../src/history/error-codes.js';
 import type { Body, Message } from '../../../src/hosts/node-api/message.js';
 import type { NodeProgram } from '../../../src/hosts/node-api/program.js';
+import type { System } from '../../../src/system/system.js';
 import { createReliableBroadcast } from './reliable-broadcast.js';
 
 // biome-ignore lint/suspicious/noExplicitAny: the fields of a request differ per workload.

@@ -1,6 +1,6 @@
-import type { System } from '../../../src/banks/system/system.js';
 import type { Body, Message } from '../../../src/hosts/node-api/message.js';
 import type { Handlers, NodeProgram } from '../../../src/hosts/node-api/program.js';
+import type { System } from '../../../src/system/system.js';
 import { sabotageProgram, UNAVAILABLE } from './saboteurs.js';
 
 /** Returns a program for all nodes of one run. */

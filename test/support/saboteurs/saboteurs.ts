@@ -1,9 +1,9 @@
-import type { System } from '../../../src/banks/system/system.js';
 import { ERROR_CODES } from '../../../src/history/error-codes.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { createMemoryDisk } from '../../../src/hosts/node-api/memory-disk.js';
 import type { Body, Message } from '../../../src/hosts/node-api/message.js';
 import type { Handlers, NodeContext, NodeProgram } from '../../../src/hosts/node-api/program.js';
+import type { System } from '../../../src/system/system.js';
 
 /** A request from a client or from the harness, which a saboteur has intercepted. */
 interface InterceptedRequest {

@@ -1,5 +1,4 @@
 import { SYSTEMS } from '../../../src/banks/registry.js';
-import type { System } from '../../../src/banks/system/system.js';
 import { scenarioOfSeed } from '../../../src/features/search/explore/scenario-source.js';
 import { evaluateExploration } from '../../../src/features/search/explore/search-obligations.js';
 import type { SeedTally } from '../../../src/features/search/explore/tally.js';
@@ -7,6 +6,7 @@ import { searchPolicyOf, trySeeds } from '../../../src/features/search/explore/t
 import { measureProfile } from '../../../src/features/search/generate/pilot.js';
 import { createPilotScenario, searchSetupsOf } from '../../../src/features/search/generate/setups.js';
 import type { NodeProgram } from '../../../src/hosts/node-api/program.js';
+import type { System } from '../../../src/system/system.js';
 import { replicatedNodeOf } from './correct-nodes.js';
 import { LEGAL } from './legal.js';
 import { type ProgramWrapper, RECOVERY_SABOTEURS } from './recovery-saboteurs.js';

@@ -1,13 +1,13 @@
-import { ConfigError, type System } from '../../../src/banks/system/system.js';
-import type { ClientOperation } from '../../../src/run/clients/operation.js';
-import { crash } from '../../../src/run/faults/crash.js';
-import { delay } from '../../../src/run/faults/delay.js';
-import { loss } from '../../../src/run/faults/loss.js';
-import { partition } from '../../../src/run/faults/partition.js';
-import { createRandomFault } from '../../../src/run/faults/random.js';
-import { reorder } from '../../../src/run/faults/reorder.js';
-import { skew } from '../../../src/run/faults/skew.js';
 import type { CompleteRegistries } from '../../../src/scenario/registries.js';
+import type { ClientOperation } from '../../../src/system/clients/operation.js';
+import { crash } from '../../../src/system/faults/crash.js';
+import { delay } from '../../../src/system/faults/delay.js';
+import { loss } from '../../../src/system/faults/loss.js';
+import { partition } from '../../../src/system/faults/partition.js';
+import { createRandomFault } from '../../../src/system/faults/random.js';
+import { reorder } from '../../../src/system/faults/reorder.js';
+import { skew } from '../../../src/system/faults/skew.js';
+import { ConfigError, type System } from '../../../src/system/system.js';
 
 /** Small, fixed registries, so that tests do not change when a system, fault or checker is added. */
 export const TEST_REGISTRIES: CompleteRegistries = {

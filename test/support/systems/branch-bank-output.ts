@@ -1,5 +1,5 @@
-import { concludeRun } from '../../../checkers/core/obligations/conclude.js';
-import { runCheckers } from '../../../checkers/core/run-checkers.js';
+import { concludeRun } from '../../../checkers/verdict/obligations/conclude.js';
+import { runCheckers } from '../../../checkers/verdict/run-checkers.js';
 import { branchBank } from '../../../src/banks/branch-bank/system.js';
 import { courseOf } from '../../../src/features/courses/banks/courses.js';
 import { parseHistory } from '../../../src/history/io/read.js';

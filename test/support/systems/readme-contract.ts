@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Ajv } from 'ajv';
-import type { System } from '../../../src/banks/system/system.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import type { System } from '../../../src/system/system.js';
 
 /** Reads specs/<system>/README.md. */
 export function readSystemReadme(system: string): string {

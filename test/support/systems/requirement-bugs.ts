@@ -1,9 +1,6 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { applyMutantDiff } from '../../../src/banks/system/mutant-diff.js';
-import { interceptProgram } from '../../../src/banks/system/peers.js';
-import type { System } from '../../../src/banks/system/system.js';
 import { planRequirements } from '../../../src/conform/plan-requirements.js';
 import { hasFailed } from '../../../src/conform/report/render-requirements.js';
 import { openConformanceScenarios } from '../../../src/conform/select-scenarios.js';
@@ -16,6 +13,9 @@ import { withMutant, withNodeCommand } from '../../../src/scenario/overrides.js'
 import { parseScenario } from '../../../src/scenario/parse.js';
 import type { Scenario } from '../../../src/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { applyMutantDiff } from '../../../src/system/mutant-diff.js';
+import { interceptProgram } from '../../../src/system/peers.js';
+import type { System } from '../../../src/system/system.js';
 
 /**
  * A node that breaks a requirement: a mutant of the reference implementation, or a `diff` against the JavaScript example, with paths

@@ -1,7 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { violatedRules } from '../../../checkers/core/expected-verdict.js';
-import type { System } from '../../../src/banks/system/system.js';
+import { violatedRules } from '../../../checkers/verdict/expected-verdict.js';
 import { DEFAULT_SIMULATED_SEEDS } from '../../../src/conform/plan-suite.js';
 import { testsDetails } from '../../../src/conform/select-scenarios.js';
 import { courseOf } from '../../../src/features/courses/banks/courses.js';
@@ -15,6 +14,7 @@ import { checkInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 import type { Scenario } from '../../../src/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import type { System } from '../../../src/system/system.js';
 import { expectGolden } from '../golden.js';
 import { findLeadingRules } from '../report/leading-rules.js';
 import { expectCheckAgrees } from '../run/check-agreement.js';

@@ -3,7 +3,7 @@ import {
   ISOLATION_LEVELS,
   type IsolationLevel,
   type LevelFamily,
-} from '../../../checkers/serializability/levels.js';
+} from '../../../checkers/engines/transactions/levels.js';
 import {
   INITIAL_VERSION,
   MICRO_OP,

@@ -1,6 +1,6 @@
-import { runChecker } from '../../../checkers/core/run-checker.js';
-import type { Verdict } from '../../../checkers/core/verdict.js';
+import type { Verdict } from '../../../checkers/base/verdict.js';
 import { serializability } from '../../../checkers/serializability/checker.js';
+import { runChecker } from '../../../checkers/verdict/run-checker.js';
 import { historyFromEvents } from '../../../src/history/io/hand-written.js';
 import { setTransactions } from '../../../src/history/transactions/from-history.js';
 import type { Transactions } from '../../../src/history/transactions/model.js';

@@ -1,4 +1,4 @@
-import { isBlocking, type ObligationKind } from '../../../checkers/core/obligations/obligation.js';
+import { isBlocking, type ObligationKind } from '../../../checkers/base/obligation.js';
 import { probeProgram, testUnlessMissing } from '../external-programs.js';
 import { probeNativeLink } from '../native-link.js';
 import { type CommandResult, hasJunitProblem, inProject, type Project, runProject } from './project.js';

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { violatedRules } from '../../../checkers/core/expected-verdict.js';
-import type { Obligation } from '../../../checkers/core/obligations/obligation.js';
+import type { Obligation } from '../../../checkers/base/obligation.js';
+import { violatedRules } from '../../../checkers/verdict/expected-verdict.js';
 import { inTempDir } from '../../campaigns/temp-dir.js';
 import { runCli } from '../cli/run-cli.js';
 

@@ -1,10 +1,10 @@
 import type { History } from '../../../../src/history/history.js';
 import { groupByKey } from '../../../../src/support/collections.js';
-import { countWipes } from '../../../analysis/member-events.js';
-import { memberEvidenceOf } from '../../../analysis/member-order.js';
-import type { Findings } from '../../../core/checker.js';
-import { createFindings, type FindingsBuilder, step } from '../../../core/findings.js';
-import { describeUnpaired } from '../../../core/member-evidence.js';
+import type { Findings } from '../../../base/checker.js';
+import { createFindings, type FindingsBuilder, step } from '../../../base/findings.js';
+import { countWipes } from '../../../evidence/members/member-events.js';
+import { memberEvidenceOf } from '../../../evidence/members/member-order.js';
+import { describeUnpaired } from '../../../verdict/member-evidence.js';
 import { findMessageClocksInReceipts } from '../members.js';
 import { type ClockProblem, findClockProblems } from './bounds.js';
 import { findIgnoredClocks } from './ignored-clocks.js';

@@ -1,11 +1,11 @@
 import type { History } from '../../../../src/history/history.js';
 import { getOrCreate, groupByKey } from '../../../../src/support/collections.js';
 import { firstAbove, sum } from '../../../../src/support/numbers.js';
-import type { MemberEvent } from '../../../analysis/member-events.js';
-import { memberEvidenceOf } from '../../../analysis/member-order.js';
-import { requestsByServerOf } from '../../../analysis/node-answers.js';
-import { clientOperationsOf } from '../../../analysis/operations.js';
-import { faultInstancesOf } from '../../../core/exercise/faults.js';
+import { requestsByServerOf } from '../../../evidence/availability/node-answers.js';
+import { clientOperationsOf } from '../../../evidence/calls/operations.js';
+import { faultInstancesOf } from '../../../evidence/faults/fault-impact.js';
+import type { MemberEvent } from '../../../evidence/members/member-events.js';
+import { memberEvidenceOf } from '../../../evidence/members/member-order.js';
 
 /** A member's event that has a clock, or receives one. Times are in ns. */
 export interface ClockLine extends MemberEvent {

@@ -1,5 +1,5 @@
 import { type MemberReport, memberHistoryOf } from '../../../../test/support/checkers/member-histories.js';
-import { runChecker } from '../../../core/run-checker.js';
+import { runChecker } from '../../../verdict/run-checker.js';
 import { lamportClock } from '../checker.js';
 
 const NODES = ['n1', 'n2', 'n3'];

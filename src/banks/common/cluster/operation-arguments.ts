@@ -1,7 +1,7 @@
 import { HTTP_STATUS } from '../../../history/event.js';
 import type { Body } from '../../../hosts/node-api/message.js';
 import { integerIn } from '../../../hosts/node-api/random.js';
-import type { AccountSampler, ClientProgram } from '../../../run/clients/operation.js';
+import type { AccountSampler, ClientProgram } from '../../../system/clients/operation.js';
 
 /** The part of an operation that both cluster banks share: the schema of its arguments and their random generation. */
 type OperationArguments = Pick<ClientProgram, 'arguments' | 'draw'>;

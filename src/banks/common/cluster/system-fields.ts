@@ -1,6 +1,6 @@
-import type { Bank } from '../../system/bank.js';
-import { readSystemSpec } from '../../system/spec-file.js';
-import type { EdgeSetup } from '../../system/system.js';
+import type { Bank } from '../../../system/bank.js';
+import { readSystemSpec } from '../../../system/spec-file.js';
+import type { EdgeSetup } from '../../../system/system.js';
 import { withOtherSizes } from '../edge-setups.js';
 import { createCourseStarter } from '../starter.js';
 import { type ClusterBankConfig, clusterBankBalances, clusterBankMaxSilence, configureClusterBank } from './config.js';

@@ -1,4 +1,4 @@
-import type { MutantDefinition } from '../../system/mutant.js';
+import type { MutantDefinition } from '../../../system/mutant.js';
 
 /** Bugs in how a node handles client requests and replies to them. */
 export const CLIENT_REPLY_BUGS: Record<string, MutantDefinition> = {

@@ -1,4 +1,4 @@
-import type { MutantDefinition } from '../../system/mutant.js';
+import type { MutantDefinition } from '../../../system/mutant.js';
 
 /** Bugs in the migration of accounts between clusters. */
 export const MIGRATION_BUGS: Record<string, MutantDefinition> = {

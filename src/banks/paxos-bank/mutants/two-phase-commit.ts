@@ -1,4 +1,4 @@
-import type { MutantDefinition } from '../../system/mutant.js';
+import type { MutantDefinition } from '../../../system/mutant.js';
 
 /** Bugs in two-phase commit between clusters. */
 export const PAXOS_BANK_COMMIT_BUGS: Record<string, MutantDefinition> = {

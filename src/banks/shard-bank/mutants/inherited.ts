@@ -1,5 +1,5 @@
+import type { MutantDefinition } from '../../../system/mutant.js';
 import { CLUSTER_BANK_BUGS } from '../../common/cluster/mutants/catalog.js';
-import type { MutantDefinition } from '../../system/mutant.js';
 
 /** Bugs that shard-bank masks, always or sometimes, because the next contact server to lead repairs the damage. */
 const UNDETECTABLE = ['decided-twice', 'gaps-left-open', 'refused-by-old-balance', 'numbers-used-again'];

@@ -1,4 +1,4 @@
-import type { MutantDefinition } from '../../system/mutant.js';
+import type { MutantDefinition } from '../../../system/mutant.js';
 
 /** Bugs in two-phase commit with a client as coordinator, including the handling of a crashed client. */
 export const SHARD_BANK_COMMIT_BUGS: Record<string, MutantDefinition> = {

@@ -1,4 +1,4 @@
-import type { MutantDefinition } from '../../system/mutant.js';
+import type { MutantDefinition } from '../../../system/mutant.js';
 
 /** Mutants with bugs in their vector clocks. */
 export const SNAPSHOT_CLOCK_MUTANTS: Record<string, MutantDefinition> = {

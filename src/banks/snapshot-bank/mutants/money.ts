@@ -1,4 +1,4 @@
-import type { MutantDefinition } from '../../system/mutant.js';
+import type { MutantDefinition } from '../../../system/mutant.js';
 
 /** Mutants with bugs in transfers and in the channels that carry them. */
 export const SNAPSHOT_TRANSFER_MUTANTS: Record<string, MutantDefinition> = {

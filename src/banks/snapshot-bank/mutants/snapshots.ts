@@ -1,4 +1,4 @@
-import type { MutantDefinition } from '../../system/mutant.js';
+import type { MutantDefinition } from '../../../system/mutant.js';
 
 /** Mutants with bugs in recording or returning snapshots. Most were seen in real implementations of the protocol. */
 export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {

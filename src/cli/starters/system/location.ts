@@ -5,11 +5,11 @@ import { dirname, join, relative, resolve, sep } from 'node:path';
 import { listScenarioFolder } from '../../../app/scenario-files.js';
 import { UsageError } from '../../../app/usage-error.js';
 import { SYSTEMS } from '../../../banks/registry.js';
-import type { System } from '../../../banks/system/system.js';
 import { CHECKER_PATH_PATTERN } from '../../../scenario/system-file/schema.js';
 import { openSystemSource } from '../../../scenario/system-file/source.js';
 import { findFolderContaining, findUpward } from '../../../support/package-root.js';
-import { findSources, kindOfPath } from '../../../support/source-files.js';
+import { findSources, kindOfPath } from '../../../support/user-code/source-files.js';
+import type { System } from '../../../system/system.js';
 import { readManifest } from '../manifest.js';
 import type { Starter } from '../starter.js';
 

@@ -3,7 +3,6 @@
 import { join, relative, resolve } from 'node:path';
 import { listScenarioFolder } from '../../../app/scenario-files.js';
 import { UsageError, unknownValueError } from '../../../app/usage-error.js';
-import type { System } from '../../../banks/system/system.js';
 import { traitsOf } from '../../../history/traits.js';
 import { quoteShellWord } from '../../../report/escape.js';
 import { openCombinations, SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
@@ -12,6 +11,7 @@ import type { Scenario } from '../../../scenario/scenario.js';
 import { ScenarioError } from '../../../scenario/scenario-error.js';
 import { formatSystemEditorSchema } from '../../../scenario/schema/editor-schema.js';
 import { findFolderContaining } from '../../../support/package-root.js';
+import type { System } from '../../../system/system.js';
 import { planManifest, readManifest } from '../manifest.js';
 import { formatConformanceWorkflow, STARTER_LANGUAGES } from '../node.js';
 import {

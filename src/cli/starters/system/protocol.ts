@@ -1,13 +1,13 @@
 /** Describes what a node of a system receives and sends, in the user's own names and in no particular language. */
 
-import { operationsReadBy } from '../../../../checkers/analysis/operation-fields.js';
-import type { System } from '../../../banks/system/system.js';
+import { operationsReadBy } from '../../../../checkers/evidence/calls/operation-fields.js';
 import type { MessageSpec, SystemSpec } from '../../../history/header.js';
 import { isMoneyOperation, isSessionCheck, meaningOf, operationMeaningOf } from '../../../history/meaning.js';
 import { renameSchemaFields } from '../../../history/rename.js';
 import { traitsOf } from '../../../history/traits.js';
 import type { Body } from '../../../hosts/node-api/message.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import type { System } from '../../../system/system.js';
 import { sampleRequests } from './sample-requests.js';
 import {
   intersectShapes,

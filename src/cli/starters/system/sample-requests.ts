@@ -3,16 +3,16 @@
  * instead of interpreting those a second time, this lets each operation build requests as a client does.
  */
 
-import type { System } from '../../../banks/system/system.js';
 import { holdersOf } from '../../../history/groups.js';
 import { listReferences, replaceReferences } from '../../../history/references.js';
 import type { Body } from '../../../hosts/node-api/message.js';
 import { keyedRandom } from '../../../hosts/node-api/random.js';
-import { type ClientOperation, stringifyAccounts } from '../../../run/clients/operation.js';
-import { createRunPlacement } from '../../../run/clients/placement.js';
-import { startCoroutine } from '../../../run/clients/session.js';
-import { SystemFileError } from '../../../run/clients/system-file-error.js';
 import type { OperationStep, Scenario } from '../../../scenario/scenario.js';
+import { SystemFileError } from '../../../support/user-code/system-file-error.js';
+import { type ClientOperation, stringifyAccounts } from '../../../system/clients/operation.js';
+import { createRunPlacement } from '../../../system/clients/placement.js';
+import { startCoroutine } from '../../../system/clients/session.js';
+import type { System } from '../../../system/system.js';
 import { UNKNOWN_SAMPLE } from './shape.js';
 
 type Fields = Record<string, unknown>;

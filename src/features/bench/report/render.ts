@@ -2,8 +2,8 @@ import { escapeTerminal } from '../../../report/escape.js';
 import { formatElapsed } from '../../../report/format.js';
 import type { BankOperationKind, OperationKind } from '../../../report/measured-operations.js';
 import { formatRate, formatThroughput } from '../../../report/throughput.js';
-import { alignColumns } from '../../../support/display-width.js';
-import { formatThousands, pluralize } from '../../../support/pluralize.js';
+import { alignColumns } from '../../../support/text/display-width.js';
+import { formatThousands, pluralize } from '../../../support/text/pluralize.js';
 import {
   type BenchmarkFigures,
   type FaultRecovery,

@@ -3,7 +3,7 @@ import { withTrimmedStack } from '../../../api/trim-stack.js';
 import { UsageError } from '../../../app/usage-error.js';
 import { planResharding } from '../../../banks/reshard/plan.js';
 import type { ReshardPlan, ReshardProblem } from '../../../banks/reshard/problem.js';
-import type { ReshardOptions } from '../../../banks/system/resharding.js';
+import type { ReshardOptions } from '../../../system/resharding.js';
 
 const OPTION_TYPES = { imbalance: 'number', maxMoves: 'number', minGain: 'number', seed: 'number' };
 

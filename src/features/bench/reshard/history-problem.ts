@@ -1,9 +1,9 @@
-import { ownershipTimelineOf } from '../../../../checkers/analysis/ownership.js';
-import { transferRequestsOf } from '../../../../checkers/analysis/transfer-requests.js';
+import { transferRequestsOf } from '../../../../checkers/evidence/bank/transfer-requests.js';
+import { ownershipTimelineOf } from '../../../../checkers/evidence/replicas/ownership.js';
 import { UsageError } from '../../../app/usage-error.js';
 import type { LayoutFlags, ProblemOfFile } from '../../../banks/reshard/problem-of-file.js';
 import type { History } from '../../../history/history.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 
 /** Takes the placement at the end of a history, and every transfer that a client requested, whatever its outcome. */
 export function problemOfHistory(history: History, name: string, flags: LayoutFlags): ProblemOfFile {

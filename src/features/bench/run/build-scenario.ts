@@ -2,13 +2,13 @@ import { applyDeploymentFlags, flagProblemError, parseMapFlag } from '../../../a
 import { resolveSystemArgument } from '../../../app/system-argument.js';
 import { UsageError } from '../../../app/usage-error.js';
 import { SYSTEMS } from '../../../banks/registry.js';
-import type { System } from '../../../banks/system/system.js';
 import { OWN_SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
 import { systemReference } from '../../../run/open-system.js';
 import { parseScenario } from '../../../scenario/parse.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { ScenarioError, type ScenarioProblem } from '../../../scenario/scenario-error.js';
 import { formatScenarioYaml } from '../../../scenario/yaml/writer.js';
+import type { System } from '../../../system/system.js';
 import type { BenchFlags } from './bench-flags.js';
 import { buildBenchWorkload, distributionOf, presetNameOf } from './build-workload.js';
 

@@ -1,11 +1,11 @@
-import { operationEffectsOf, UNANSWERED } from '../../../../checkers/analysis/operation-effects.js';
-import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
+import { operationEffectsOf, UNANSWERED } from '../../../../checkers/evidence/calls/operation-effects.js';
+import { clientOperationsOf } from '../../../../checkers/evidence/calls/operations.js';
 import { parseDurationFlag } from '../../../app/options/numbers.js';
 import { UsageError } from '../../../app/usage-error.js';
 import type { History } from '../../../history/history.js';
 import { findMeasuredPeriod, measuredOperations } from '../../../report/measured-operations.js';
 import type { UnmetExpectation } from '../../../run/result.js';
-import { formatThousands } from '../../../support/pluralize.js';
+import { formatThousands } from '../../../support/text/pluralize.js';
 import type { BenchmarkFigures } from '../report/figures.js';
 import { type BenchFlags, parseNumberFlag } from './bench-flags.js';
 import { MAX_BENCH_TPS } from './build-workload.js';

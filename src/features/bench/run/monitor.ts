@@ -2,7 +2,7 @@ import { cpus } from 'node:os';
 import type { History } from '../../../history/history.js';
 import { formatRate } from '../../../report/throughput.js';
 import type { RunProgress } from '../../../run/runner/progress.js';
-import { formatThousands } from '../../../support/pluralize.js';
+import { formatThousands } from '../../../support/text/pluralize.js';
 
 /** Returns a function that describes a running benchmark: elapsed time, operations done, and the recent rate. */
 export function createBenchProgress(): (progress: RunProgress) => string {

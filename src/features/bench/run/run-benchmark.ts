@@ -1,4 +1,4 @@
-import { decide } from '../../../../checkers/core/obligations/obligation.js';
+import { decide } from '../../../../checkers/base/obligation.js';
 import type { AppContext } from '../../../app/context.js';
 import type { RunRequest } from '../../../app/options/run-request.js';
 import { formatOptions } from '../../../app/options/run-request.js';

@@ -1,7 +1,7 @@
 import { ERROR_CODES } from '../../../history/error-codes.js';
 import type { MisspelledExport } from '../../../history/member-output.js';
 import type { Body } from '../../../hosts/node-api/message.js';
-import { didYouMean } from '../../../support/did-you-mean.js';
+import { didYouMean } from '../../../support/text/did-you-mean.js';
 import {
   type Adapter,
   type AdapterCluster,

@@ -5,11 +5,11 @@ import { createInterface } from 'node:readline';
 import { stripVTControlCharacters } from 'node:util';
 import { parseExactJson } from '../../../history/json/exact-json.js';
 import type { Message } from '../../../hosts/node-api/message.js';
-import { MAX_DEPTH, MAX_PAYLOAD, scanPayload } from '../../../run/relay/payload.js';
-import { assertOrThrow, locateFailedAssertion } from '../../../support/assertion-errors.js';
+import { MAX_DEPTH, MAX_PAYLOAD, scanPayload } from '../../../hosts/payload.js';
 import { getOrCreate } from '../../../support/collections.js';
 import { stringifyExactJson } from '../../../support/exact-numbers.js';
 import { importModuleFile } from '../../../support/typescript/user-modules.js';
+import { assertOrThrow, locateFailedAssertion } from '../../../support/user-code/assertion-errors.js';
 import { createRequestSessions } from '../requests/sessions.js';
 import {
   type Adapter,

@@ -6,8 +6,8 @@ import { createInterface } from 'node:readline';
 import { summarizeExit } from '../../../../checkers/more/protocol/exit-summary.js';
 import type { NodeExtras } from '../../../hosts/process/node-launcher.js';
 import { startProcess } from '../../../hosts/process/node-process.js';
-import { inheritForMember } from '../../../support/inherited-variables.js';
 import { compiledEntry } from '../../../support/package-root.js';
+import { inheritForMember } from '../../../support/processes/inherited-variables.js';
 import { memberSearchPath } from '../members/requirements.js';
 import { withDeadline } from './adapter.js';
 import {

@@ -13,10 +13,10 @@ import {
 } from '../../../history/event.js';
 import { parseExactJson } from '../../../history/json/exact-json.js';
 import { isUpdate } from '../../../history/updates.js';
-import { isUsersFile, listStackFrames } from '../../../support/assertion-errors.js';
 import { addIfAbsent } from '../../../support/collections.js';
 import { stringifyExactJson } from '../../../support/exact-numbers.js';
-import { truncateText } from '../../../support/format-text.js';
+import { truncateText } from '../../../support/text/format-text.js';
+import { isUsersFile, listStackFrames } from '../../../support/user-code/assertion-errors.js';
 import type { AdapterNotice } from './api/adapter-protocol.js';
 import type { Cluster, Member } from './api/members.js';
 import { collectFetches, type FetchOutcomes, listErrorFacts, listResultFacts } from './reply-facts.js';

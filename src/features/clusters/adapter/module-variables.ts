@@ -6,7 +6,7 @@
  * the closures that the modules create while they load.
  */
 import { type Debugger, type Runtime, Session } from 'node:inspector';
-import { isUsersFile } from '../../../support/assertion-errors.js';
+import { isUsersFile } from '../../../support/user-code/assertion-errors.js';
 
 interface ModuleVariable {
   get(): unknown;

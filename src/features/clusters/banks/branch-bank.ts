@@ -1,7 +1,7 @@
 import { BRANCH_CONFIG_SCHEMA } from '../../../banks/branch-bank/config.js';
 import { BRANCH_OPERATIONS } from '../../../banks/branch-bank/operations.js';
 import { MEMBER_FIELDS } from '../../../history/member-fields.js';
-import type { ClientProgram } from '../../../run/clients/operation.js';
+import type { ClientProgram } from '../../../system/clients/operation.js';
 import { parseDecision, reflectsAllChanges } from './common/operations.js';
 import {
   BALANCE_REPLY,

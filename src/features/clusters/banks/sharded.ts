@@ -1,9 +1,9 @@
 import { BANK_CONFIG_SCHEMA, resolveBankConfig } from '../../../banks/bank/config.js';
 import { BANK_OPERATIONS } from '../../../banks/bank/operations.js';
 import { bank } from '../../../banks/bank/system.js';
-import { ConfigError } from '../../../banks/system/system.js';
 import type { Group } from '../../../history/header.js';
 import { MEMBER_FIELDS } from '../../../history/member-fields.js';
+import { ConfigError } from '../../../system/system.js';
 import { listShards, type MembersSection } from '../adapter/api/members.js';
 import { reflectsAllChanges } from './common/operations.js';
 import {

@@ -1,7 +1,7 @@
 import { SNAPSHOT_OPERATIONS } from '../../../banks/snapshot-bank/operations.js';
 import { MEMBER_FIELDS } from '../../../history/member-fields.js';
 import type { Body } from '../../../hosts/node-api/message.js';
-import type { ClientOperation } from '../../../run/clients/operation.js';
+import type { ClientOperation } from '../../../system/clients/operation.js';
 import { OWN_BALANCE_OPERATION, ownTransferOperation } from './common/operations.js';
 import {
   BALANCE_REPLY,

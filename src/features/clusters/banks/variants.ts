@@ -1,4 +1,4 @@
-import type { System } from '../../../banks/system/system.js';
+import type { System } from '../../../system/system.js';
 import type { MembersSection } from '../adapter/api/members.js';
 import { createMemberBranchBank } from './branch-bank.js';
 import { adaptBankToMembers, type MemberBank } from './common/variant.js';

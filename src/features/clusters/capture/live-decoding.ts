@@ -1,5 +1,5 @@
 import type { TrafficExchange } from '../../../history/exchange.js';
-import { truncateText } from '../../../support/format-text.js';
+import { truncateText } from '../../../support/text/format-text.js';
 import type { LiveDecoder, WireMessage, WireProtocols } from '../../simulators/network/wire.js';
 import { createConversation } from '../traffic/conversation.js';
 import { matchesExchange } from '../traffic/protocols.js';

@@ -1,6 +1,6 @@
-import { currentMasker } from '../../../support/redact.js';
-import { maskSecretBytes } from '../../../support/redact-bytes.js';
-import { openReplacement } from '../../../support/replace-file.js';
+import { openReplacement } from '../../../support/files/replace-file.js';
+import { currentMasker } from '../../../support/secrets/redact.js';
+import { maskSecretBytes } from '../../../support/secrets/redact-bytes.js';
 import type { NetworkTap } from '../../simulators/network/tap.js';
 import { createPacketCapture } from './packet-capture.js';
 

@@ -1,7 +1,7 @@
 /** The blocks of a pcapng file (draft-ietf-opsawg-pcapng), and the IP packets in them. */
 
-import { currentMasker } from '../../../support/redact.js';
-import { maskSecretBytes } from '../../../support/redact-bytes.js';
+import { currentMasker } from '../../../support/secrets/redact.js';
+import { maskSecretBytes } from '../../../support/secrets/redact-bytes.js';
 
 /** An address of 4 or 16 bytes, and a port. */
 export interface IpEndpoint {

@@ -3,10 +3,10 @@ import { ADAPTER_NAME } from '../../../history/event.js';
 import type { CapturedTraffic } from '../../../history/exchange.js';
 import type { History } from '../../../history/history.js';
 import { maskDocument, rememberHistorySecrets } from '../../../history/output-masking.js';
-import { isWirePattern, listFaultPatterns, type MessagePattern } from '../../../run/faults/fault.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { isDrivenBySection } from '../../../scenario/section.js';
-import { replaceFile } from '../../../support/replace-file.js';
+import { replaceFile } from '../../../support/files/replace-file.js';
+import { isWirePattern, listFaultPatterns, type MessagePattern } from '../../../system/faults/fault.js';
 import { membersOf } from '../members/section.js';
 import { serializeTraffic, TRAFFIC_FILE } from '../traffic/traffic-file.js';
 

@@ -1,5 +1,5 @@
-import type { OutsideSection } from '../../../banks/system/system.js';
 import type { OperationDefinition, SystemDocument } from '../../../scenario/system-file/definition.js';
+import type { OutsideSection } from '../../../system/system.js';
 import type { MembersSection } from '../adapter/api/members.js';
 
 /** The content of a system file, with the keys for servers. See docs/own-system.md. */

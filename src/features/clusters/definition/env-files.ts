@@ -4,8 +4,8 @@ import { dirname, resolve } from 'node:path';
 import { readSourceFile } from '../../../scenario/source-file.js';
 import { isPlainMap, type SystemFileSource } from '../../../scenario/system-file/source.js';
 import type { FieldPath } from '../../../scenario/validate/field-error.js';
-import { quoteForSh, spliceShWord } from '../../../support/quote-for-sh.js';
-import { addSecrets, addSecretVariables } from '../../../support/redact.js';
+import { quoteForSh, spliceShWord } from '../../../support/processes/quote-for-sh.js';
+import { addSecrets, addSecretVariables } from '../../../support/secrets/redact.js';
 import { escapeMemberTemplate } from '../adapter/api/member-template.js';
 import {
   isSettableVariable,

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openSystemFile } from '../../../run/open-system.js';
-import { maskSecrets } from '../../../support/redact.js';
+import { maskSecrets } from '../../../support/secrets/redact.js';
 import { spareMembers } from '../../search/generate/fault-model.js';
 import { generateScenario } from '../../search/generate/plans.js';
 import { assumeMemberProfile } from '../../search/generate/profile.js';

@@ -10,7 +10,7 @@ import { globSync } from 'tinyglobby';
 import { readSourceFile } from '../../../scenario/source-file.js';
 import type { SystemFileSource } from '../../../scenario/system-file/source.js';
 import type { FieldPath } from '../../../scenario/validate/field-error.js';
-import { kindOfPath } from '../../../support/source-files.js';
+import { kindOfPath } from '../../../support/user-code/source-files.js';
 import { escapeMemberTemplate } from '../adapter/api/member-template.js';
 import type { MemberGroupSection } from '../adapter/api/members.js';
 import { readInitScript } from '../members/init-scripts.js';

@@ -4,7 +4,7 @@ import { INVARIANT_KINDS, NODE_KINDS } from '../../../history/event.js';
 import type { SystemSpec } from '../../../history/header.js';
 import { MEMBER_MESSAGE_KINDS } from '../../../history/member-messages.js';
 import type { SystemFileSource } from '../../../scenario/system-file/source.js';
-import { compilePrintPattern } from '../../../support/print-pattern.js';
+import { compilePrintPattern } from '../../../support/patterns/print-pattern.js';
 import { listMemberGroups, type MembersSection, mapMemberGroups } from '../adapter/api/members.js';
 import { listPatternFields, listPrintPatterns } from '../adapter/api/prints.js';
 

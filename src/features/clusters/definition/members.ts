@@ -1,6 +1,5 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, normalize, resolve } from 'node:path';
-import type { SearchSetup, System } from '../../../banks/system/system.js';
 import type { SystemSpec } from '../../../history/header.js';
 import { traitsOf } from '../../../history/traits.js';
 import type { GrammarSchema } from '../../../scenario/schema/definitions.js';
@@ -9,6 +8,7 @@ import type { FieldPath } from '../../../scenario/validate/field-error.js';
 import { suggestionField } from '../../../scenario/validate/unknown-name.js';
 import { addIfAbsent } from '../../../support/collections.js';
 import { compiledEntry } from '../../../support/package-root.js';
+import type { SearchSetup, System } from '../../../system/system.js';
 import { isStoreKind, STORE_KINDS } from '../adapter/api/group-state.js';
 import { assignMemberPorts, requestMemberPorts } from '../adapter/api/member-ports.js';
 import { expandMemberTemplate, TemplateError } from '../adapter/api/member-template.js';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openSystemFile } from '../../../run/open-system.js';
-import { maskSecrets, resetSecrets } from '../../../support/redact.js';
+import { maskSecrets, resetSecrets } from '../../../support/secrets/redact.js';
 import { clusterOf } from '../adapter/api/members.js';
 
 const parent = mkdtempSync(join(tmpdir(), 'requests-'));

@@ -1,4 +1,3 @@
-import type { System } from '../../../banks/system/system.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import type { Rename } from '../../../history/meaning-spec.js';
 import { listReferences, readReference, sourceOfReference } from '../../../history/references.js';
@@ -10,6 +9,7 @@ import { requireKnownName } from '../../../scenario/system-file/sections.js';
 import { isPlainMap, type SystemFileSource } from '../../../scenario/system-file/source.js';
 import type { FieldPath } from '../../../scenario/validate/field-error.js';
 import { suggestionField } from '../../../scenario/validate/unknown-name.js';
+import type { System } from '../../../system/system.js';
 import { ADAPTER_SHARE_OF_TIMEOUT } from '../adapter/api/adapter-protocol.js';
 import { chooseHttpPort, listPortNames } from '../adapter/api/members.js';
 import {

@@ -1,9 +1,9 @@
 import { USER_ARGUMENT } from '../../../history/event.js';
-import type { ClientOperation } from '../../../run/clients/operation.js';
 import { listGivenRequests } from '../../../scenario/resolve/references.js';
 import type { GrammarSchema } from '../../../scenario/schema/definitions.js';
 import type { SystemFileSource } from '../../../scenario/system-file/source.js';
 import { unknownNameFields } from '../../../scenario/validate/unknown-name.js';
+import type { ClientOperation } from '../../../system/clients/operation.js';
 import { listRequestPlaceholders, USER_PLACEHOLDER } from '../adapter/api/requests.js';
 import type { ClusterDocument, ClusterOperationDefinition } from './document.js';
 

@@ -1,11 +1,16 @@
 /** Resolves the patterns whose `message` names requests on the connections of members. */
 
 import { ADAPTER_NAME } from '../../../history/event.js';
-import { type FaultTargets, isWirePattern, type MessagePattern, type PlannedFault } from '../../../run/faults/fault.js';
 import type { ScenarioDocument } from '../../../scenario/document.js';
 import type { RequestPatterns } from '../../../scenario/resolve/known-names.js';
 import type { FieldPath } from '../../../scenario/validate/field-error.js';
 import { unknownNameFields } from '../../../scenario/validate/unknown-name.js';
+import {
+  type FaultTargets,
+  isWirePattern,
+  type MessagePattern,
+  type PlannedFault,
+} from '../../../system/faults/fault.js';
 import { ALL_CLIENTS } from '../faults/lose-reply.js';
 
 type WireNames = FaultTargets & { messages: readonly string[] };

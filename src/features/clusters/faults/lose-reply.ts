@@ -6,8 +6,8 @@ import {
   type FaultStartContext,
   type FaultTargets,
   type PlannedFault,
-} from '../../../run/faults/fault.js';
-import { bindNodes, NODES_SCHEMA, parseMemberList } from '../../../run/faults/node-list.js';
+} from '../../../system/faults/fault.js';
+import { bindNodes, NODES_SCHEMA, parseMemberList } from '../../../system/faults/node-list.js';
 import { createMachineActions, createMachineFault } from '../../simulators/native/machine-fault.js';
 import type { ReplyChoice } from '../../simulators/network/reply-choice.js';
 import { createOutsideFault, NO_CONNECTION } from './outside.js';

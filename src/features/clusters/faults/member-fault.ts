@@ -1,5 +1,5 @@
 import { isOperatorKind } from '../../../history/fault-kinds.js';
-import type { Fault } from '../../../run/faults/fault.js';
+import type { Fault } from '../../../system/faults/fault.js';
 import type { MemberFault } from '../adapter/api/members.js';
 
 /** Returns what a fault with bound options does to the members of a cluster, or undefined if it leaves them alone. */

@@ -1,6 +1,12 @@
 import type { FaultKindOn } from '../../../history/fault-kinds.js';
-import { type Fault, FaultError } from '../../../run/faults/fault.js';
-import { bindNodes, NODES_SCHEMA, parseMemberList, parseNodeList, randomNode } from '../../../run/faults/node-list.js';
+import { type Fault, FaultError } from '../../../system/faults/fault.js';
+import {
+  bindNodes,
+  NODES_SCHEMA,
+  parseMemberList,
+  parseNodeList,
+  randomNode,
+} from '../../../system/faults/node-list.js';
 
 /** What an operator does to the members of a cluster. These take several steps, which src/features/clusters/supervision/operator.ts performs. */
 

@@ -1,5 +1,5 @@
-import type { FaultTargets } from '../../../run/faults/fault.js';
 import type { EndSlowFault } from '../../../run/relay/slow-faults.js';
+import type { FaultTargets } from '../../../system/faults/fault.js';
 import type { ReplyChoice } from '../../simulators/network/reply-choice.js';
 import type { MemberFault } from '../adapter/api/members.js';
 
@@ -36,7 +36,7 @@ export interface OutsideAction extends ReplyChoice {
   name: string;
 }
 
-declare module '../../../run/faults/fault.js' {
+declare module '../../../system/faults/fault.js' {
   interface Fault<Options> {
     /** Returns what the fault does to a system outside the run. */
     outside?(options: Options): OutsideAction | undefined;

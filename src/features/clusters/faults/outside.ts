@@ -1,4 +1,4 @@
-import { type Fault, FaultError, type FaultTargets } from '../../../run/faults/fault.js';
+import { type Fault, FaultError, type FaultTargets } from '../../../system/faults/fault.js';
 import type { OutsideAction } from './outside-plan.js';
 
 /** The faults that act on a system outside the run, through the commands and proxies of a scenario's `outside`. */

@@ -1,13 +1,13 @@
 import { posix } from 'node:path';
 import { isSecretField } from '../../../history/secret-fields.js';
-import { quoteForSh } from '../../../support/quote-for-sh.js';
+import { quoteForSh } from '../../../support/processes/quote-for-sh.js';
 import {
   addCommandSecrets,
   addSecrets,
   addSecretVariables,
   findVariableSecrets,
   listSecrets,
-} from '../../../support/redact.js';
+} from '../../../support/secrets/redact.js';
 import { listFixedPorts, requestLoopbackPorts } from '../adapter/api/member-ports.js';
 import { expandMemberTemplate, type TemplateScope } from '../adapter/api/member-template.js';
 import {

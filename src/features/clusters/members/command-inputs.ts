@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { splitShellCommands, unquoteShellWord } from '../../../support/shell-words.js';
+import { splitShellCommands, unquoteShellWord } from '../../../support/processes/shell-words.js';
 
 /**
  * Reads from a member's shell command what must exist for it to succeed. A correct command must never be rejected, so this

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { decodeText, NotTextError, normalizeNewlines } from '../../../support/plain-text.js';
+import { decodeText, NotTextError, normalizeNewlines } from '../../../support/text/plain-text.js';
 
 /** Where the official images of databases have their init scripts. */
 const IMAGE_FOLDER = '/docker-entrypoint-initdb.d';

@@ -3,7 +3,7 @@ import { readFileSync, readlinkSync } from 'node:fs';
 import { connect, SocketAddress } from 'node:net';
 import { endianness } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readUtilityOutput } from '../../../support/child-processes.js';
+import { readUtilityOutput } from '../../../support/processes/child-processes.js';
 import type { Cluster, Member } from '../adapter/api/members.js';
 import { listOpenFiles } from '../real/process-tree.js';
 import type { NetworkUse } from './member-host.js';

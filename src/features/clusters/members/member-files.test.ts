@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { addSecrets } from '../../../support/redact.js';
+import { addSecrets } from '../../../support/secrets/redact.js';
 import { keepMemberFiles } from './member-files.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'member-files-'));

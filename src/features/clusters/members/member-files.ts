@@ -14,7 +14,7 @@ import { globSync } from 'tinyglobby';
 import { MAX_LOG_BYTES } from '../../../hosts/process/bounded-log.js';
 import { LOG_WINDOW_BYTES, quoteLogTail } from '../../../hosts/process/log-tail.js';
 import { maskIssuedSecrets } from '../../../hosts/process/output-file.js';
-import { maskSecretBytes } from '../../../support/redact-bytes.js';
+import { maskSecretBytes } from '../../../support/secrets/redact-bytes.js';
 import type { Member } from '../adapter/api/members.js';
 
 /** The folder within a run's folder that holds a copy of each member's files. */

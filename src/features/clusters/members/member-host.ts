@@ -1,7 +1,7 @@
 import type { LostReply } from '../../../history/lost-replies.js';
 import type { MemberDiskError, MemberLoss } from '../../../history/member-losses.js';
 import type { MemberOutputGaps } from '../../../history/member-output.js';
-import type { MachineChange } from '../../../run/faults/fault.js';
+import type { MachineChange } from '../../../system/faults/fault.js';
 import type { PacketExchanges } from '../../simulators/network/exchanges.js';
 import type { MemberChannel, MemberFault, StopRequest } from '../adapter/api/members.js';
 import type { Migration } from '../adapter/api/migration.js';

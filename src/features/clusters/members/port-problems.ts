@@ -1,4 +1,4 @@
-import { splitShellCommands } from '../../../support/shell-words.js';
+import { splitShellCommands } from '../../../support/processes/shell-words.js';
 import {
   listMemberGroups,
   listPortNames,

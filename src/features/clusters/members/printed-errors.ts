@@ -1,7 +1,7 @@
 import type { MemberOutputGaps } from '../../../history/member-output.js';
 import { createLogCursor } from '../../../hosts/process/bounded-log.js';
 import { splitStamp } from '../../../hosts/sim/stamped-log.js';
-import { truncateText } from '../../../support/format-text.js';
+import { truncateText } from '../../../support/text/format-text.js';
 import { findPrintedException } from './printed-exceptions.js';
 
 type PrintedErrors = Pick<MemberOutputGaps, 'exceptions' | 'falseAssertions'>;

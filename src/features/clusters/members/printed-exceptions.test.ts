@@ -71,6 +71,6 @@ test.each([
 });
 
 test('places an exception in the frame of the application that only its wrapper has', () => {
-  const log = readFileSync(join(PACKAGE_ROOT, 'src/support/testdata/exception-chains/python-cause.txt'), 'utf8');
+  const log = readFileSync(join(PACKAGE_ROOT, 'src/support/text/testdata/exception-chains/python-cause.txt'), 'utf8');
   expect(findPrintedException('n1', log)?.location).toBe('app.py:6');
 });

@@ -2,9 +2,9 @@ import { basename } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import type { PrintedException } from '../../../history/member-output.js';
 import { splitStamp } from '../../../hosts/sim/stamped-log.js';
-import { type ChainedException, placeException, readExceptionChains } from '../../../support/exception-chains.js';
-import { truncateText } from '../../../support/format-text.js';
-import { MAY_HAVE_TRACE, readStackTraces } from '../../../support/stack-traces.js';
+import { type ChainedException, placeException, readExceptionChains } from '../../../support/text/exception-chains.js';
+import { truncateText } from '../../../support/text/format-text.js';
+import { MAY_HAVE_TRACE, readStackTraces } from '../../../support/text/stack-traces.js';
 
 /** A correct program may print these when its peer is killed. */
 const LOST_CONNECTION = /Connection ?(?:reset|refused|aborted)|Broken ?pipe|ECONN|EPIPE|\bEOF/i;

@@ -1,4 +1,4 @@
-import { compilePrintPattern } from '../../../support/print-pattern.js';
+import { compilePrintPattern } from '../../../support/patterns/print-pattern.js';
 import { type Member, type MemberGroupSection, readyPatternOf } from '../adapter/api/members.js';
 import { hasOwnPort } from './listening-ports.js';
 

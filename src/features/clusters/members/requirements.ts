@@ -3,12 +3,12 @@ import { accessSync, constants } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { type FaultKind, listFaultKinds } from '../../../history/fault-kinds.js';
-import type { PlannedFault } from '../../../run/faults/fault.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { utilityOptions } from '../../../support/child-processes.js';
 import { getOrCreate } from '../../../support/collections.js';
-import { searchPathFolders, whyNotRunnable } from '../../../support/executable-check.js';
-import { inheritForMember } from '../../../support/inherited-variables.js';
+import { utilityOptions } from '../../../support/processes/child-processes.js';
+import { searchPathFolders, whyNotRunnable } from '../../../support/processes/executable-check.js';
+import { inheritForMember } from '../../../support/processes/inherited-variables.js';
+import type { PlannedFault } from '../../../system/faults/fault.js';
 import {
   findGroupWithHosts,
   listMemberGroups,

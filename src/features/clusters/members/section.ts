@@ -1,7 +1,7 @@
-import type { System } from '../../../banks/system/system.js';
 import { FAULT_KINDS, type FaultKind } from '../../../history/fault-kinds.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { planOf, type Section } from '../../../scenario/section.js';
+import type { System } from '../../../system/system.js';
 import { whyNoFailover } from '../adapter/api/failover.js';
 import {
   clusterOf,

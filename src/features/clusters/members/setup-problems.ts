@@ -2,9 +2,9 @@ import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { convertPathToPattern, globSync } from 'tinyglobby';
 import { groupByKey } from '../../../support/collections.js';
-import { didYouMean } from '../../../support/did-you-mean.js';
-import { NOT_ON_PATH, whyNotRunnable } from '../../../support/executable-check.js';
-import { joinWithAnd } from '../../../support/format-text.js';
+import { NOT_ON_PATH, whyNotRunnable } from '../../../support/processes/executable-check.js';
+import { didYouMean } from '../../../support/text/did-you-mean.js';
+import { joinWithAnd } from '../../../support/text/format-text.js';
 import {
   listMemberGroups,
   type MemberGroupSection,

@@ -1,4 +1,4 @@
-import { quoteForSh } from '../../../support/quote-for-sh.js';
+import { quoteForSh } from '../../../support/processes/quote-for-sh.js';
 import type { OutsideCommand } from '../faults/outside-plan.js';
 
 /** What remains to be done if this process dies now. */

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { inheritForNode } from '../../../support/inherited-variables.js';
-import { isGroupAlive, signalGroup } from '../../../support/process-groups.js';
-import { replaceFile } from '../../../support/replace-file.js';
+import { replaceFile } from '../../../support/files/replace-file.js';
+import { inheritForNode } from '../../../support/processes/inherited-variables.js';
+import { isGroupAlive, signalGroup } from '../../../support/processes/process-groups.js';
 import type { OutsideCommand, OutsidePlan } from '../faults/outside-plan.js';
 import { formatCleanupScript } from './cleanup-script.js';
 import { type FinishedCommand, runOutsideCommand } from './run-command.js';

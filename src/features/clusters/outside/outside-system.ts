@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { NodeExtras } from '../../../hosts/process/node-launcher.js';
 import { parseHostAndPort } from '../../../support/host-and-port.js';
-import { guardCleanup } from '../../../support/process-groups.js';
+import { guardCleanup } from '../../../support/processes/process-groups.js';
 import type { MembersPlan } from '../adapter/api/members.js';
 import type { OutsideFaults, OutsidePlan } from '../faults/outside-plan.js';
 import { ForeignServerError } from '../real/foreign-servers.js';

@@ -1,6 +1,6 @@
 import { parseExactJson } from '../../../history/json/exact-json.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { maskPasswords } from '../../../support/redact.js';
+import { maskPasswords } from '../../../support/secrets/redact.js';
 import { createEmptyOutsidePlan, type OutsidePlan } from '../faults/outside-plan.js';
 import { outsideOf } from './section.js';
 

@@ -5,8 +5,8 @@ import { MAX_LOG_BYTES } from '../../../hosts/process/bounded-log.js';
 import { describeSpawnError } from '../../../hosts/process/node-process.js';
 import { createOutputFile } from '../../../hosts/process/output-file.js';
 import { spawnWithPipes } from '../../../hosts/process/pipes.js';
-import { watchChild } from '../../../support/child-processes.js';
-import { guardGroup, releaseGroup, signalGroup } from '../../../support/process-groups.js';
+import { watchChild } from '../../../support/processes/child-processes.js';
+import { guardGroup, releaseGroup, signalGroup } from '../../../support/processes/process-groups.js';
 import type { OutsideCommand } from '../faults/outside-plan.js';
 
 export interface CommandOptions {

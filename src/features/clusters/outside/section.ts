@@ -1,11 +1,11 @@
 import { dirname, resolve } from 'node:path';
-import type { OutsideSection, System } from '../../../banks/system/system.js';
 import { parseDuration } from '../../../hosts/node-api/duration.js';
 import type { ScenarioDocument } from '../../../scenario/document.js';
 import { resolvePositiveDuration } from '../../../scenario/resolve/durations.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { planOf, type Section } from '../../../scenario/section.js';
 import { parseHostAndPort } from '../../../support/host-and-port.js';
+import type { OutsideSection, System } from '../../../system/system.js';
 import { clusterOf } from '../adapter/api/members.js';
 import {
   createEmptyOutsidePlan,

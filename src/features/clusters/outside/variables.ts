@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { pickVariables, readCallerVariables } from '../../../support/inherited-variables.js';
-import { addSecrets, addSecretVariables, findPasswords } from '../../../support/redact.js';
+import { pickVariables, readCallerVariables } from '../../../support/processes/inherited-variables.js';
+import { addSecrets, addSecretVariables, findPasswords } from '../../../support/secrets/redact.js';
 import type { OutsidePlan } from '../faults/outside-plan.js';
 
 /** The variables that commands and nodes get in addition to those that they inherit. */

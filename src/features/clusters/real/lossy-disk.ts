@@ -2,9 +2,9 @@ import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { UTILITY_TIMEOUT_MS, utilityOptions, watchChild } from '../../../support/child-processes.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
-import { guardGroup, releaseGroup } from '../../../support/process-groups.js';
+import { UTILITY_TIMEOUT_MS, utilityOptions, watchChild } from '../../../support/processes/child-processes.js';
+import { guardGroup, releaseGroup } from '../../../support/processes/process-groups.js';
 import { withDeadline } from '../adapter/adapter.js';
 
 /** A member's folder behind links/lossy-disk, which remembers the writes that have not been synced. */

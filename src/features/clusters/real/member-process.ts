@@ -2,8 +2,8 @@ import { realpathSync } from 'node:fs';
 import type { Writable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { spawnWithPipes } from '../../../hosts/process/pipes.js';
-import { KILL_TIMEOUT_MS, watchChild } from '../../../support/child-processes.js';
-import { guardGroup, releaseGroup, signalGroup } from '../../../support/process-groups.js';
+import { KILL_TIMEOUT_MS, watchChild } from '../../../support/processes/child-processes.js';
+import { guardGroup, releaseGroup, signalGroup } from '../../../support/processes/process-groups.js';
 import { listDescendants, readProcessExecutable } from './process-tree.js';
 import type { PseudoTerminal } from './pseudo-terminal.js';
 

@@ -6,7 +6,7 @@ import { KILL_MARKER } from '../../../history/member-losses.js';
 import { isCrashExit } from '../../../history/recorded-why.js';
 import { createBoundedLog } from '../../../hosts/process/bounded-log.js';
 import { createOutputFile } from '../../../hosts/process/output-file.js';
-import { STOP_GRACE_MS, UTILITY_TIMEOUT_MS } from '../../../support/child-processes.js';
+import { STOP_GRACE_MS, UTILITY_TIMEOUT_MS } from '../../../support/processes/child-processes.js';
 import { withDeadline } from '../adapter/adapter.js';
 import type { TemplateScope } from '../adapter/api/member-template.js';
 import {

@@ -2,8 +2,8 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { readdir, readlink } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readRunQueueWait } from '../../../hosts/process/lag-meter.js';
-import { readUtilityOutput } from '../../../support/child-processes.js';
 import { groupByKey } from '../../../support/collections.js';
+import { readUtilityOutput } from '../../../support/processes/child-processes.js';
 
 interface ProcessEntry {
   pid: number;

@@ -1,9 +1,9 @@
 import { closeSync, constants, openSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { spawnWithPipes } from '../../../hosts/process/pipes.js';
-import { UTILITY_TIMEOUT_MS, watchChild } from '../../../support/child-processes.js';
-import { whyNotRunnable } from '../../../support/executable-check.js';
-import { guardGroup, releaseGroup, signalGroup } from '../../../support/process-groups.js';
+import { UTILITY_TIMEOUT_MS, watchChild } from '../../../support/processes/child-processes.js';
+import { whyNotRunnable } from '../../../support/processes/executable-check.js';
+import { guardGroup, releaseGroup, signalGroup } from '../../../support/processes/process-groups.js';
 import { withDeadline } from '../adapter/adapter.js';
 
 /**

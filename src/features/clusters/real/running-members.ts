@@ -3,7 +3,7 @@ import { ADAPTER_NAME } from '../../../history/event.js';
 import { isMessageLoss } from '../../../history/lost-replies.js';
 import type { NodeExtras } from '../../../hosts/process/node-launcher.js';
 import { sum } from '../../../support/numbers.js';
-import { signalGroup } from '../../../support/process-groups.js';
+import { signalGroup } from '../../../support/processes/process-groups.js';
 import { type AdapterProcess, startAdapterProcess } from '../adapter/adapter-process.js';
 import type { MemberFault, MembersPlan } from '../adapter/api/members.js';
 import { adviseOnFailedInstall } from '../adapter/api/migration.js';

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readUtilityOutput } from '../../../support/child-processes.js';
+import { readUtilityOutput } from '../../../support/processes/child-processes.js';
 import { isLocalHost, parseSocketTable, readSocketTable } from '../members/listening-ports.js';
 import { listDescendants, listOpenFiles, readOpenFiles } from './process-tree.js';
 

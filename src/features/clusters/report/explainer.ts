@@ -1,4 +1,4 @@
-import type { Violation } from '../../../../checkers/core/verdict.js';
+import type { Violation } from '../../../../checkers/base/verdict.js';
 import { nodeLogsOfRun } from '../../../app/reports/node-logs.js';
 import type { RunExplainer } from '../../../app/run/run-report.js';
 import type { Narration, PageContent, PageParts, RunRecord } from '../../../report/explainer.js';

@@ -1,4 +1,4 @@
-import type { Violation } from '../../../../checkers/core/verdict.js';
+import type { Violation } from '../../../../checkers/base/verdict.js';
 import type { History } from '../../../history/history.js';
 import { MAX_LOG_STEPS, quoteLogLine, selectLogSteps } from '../../../report/explanation/log-steps.js';
 import { type ExplanationStep, RELEVANCE } from '../../../report/explanation/step.js';

@@ -1,5 +1,5 @@
-import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
-import type { Violation } from '../../../../checkers/core/verdict.js';
+import type { Violation } from '../../../../checkers/base/verdict.js';
+import { rowsOfKind } from '../../../../checkers/evidence/events/event-index.js';
 import { describeExitCause } from '../../../../checkers/more/protocol/exit-summary.js';
 import type { History } from '../../../history/history.js';
 import { describeLostReply, readLostReply } from '../../../history/lost-replies.js';
@@ -15,8 +15,8 @@ import { labelOperatorStep } from '../../../report/explanation/fault-label.js';
 import { type ExplanationStep, RELEVANCE } from '../../../report/explanation/step.js';
 import { formatElapsed } from '../../../report/format.js';
 import { witnessRowsOf } from '../../../report/violations.js';
-import { truncateText } from '../../../support/format-text.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { truncateText } from '../../../support/text/format-text.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 
 type MemberFact = Required<Pick<ExplanationStep, 'events' | 'time' | 'subject' | 'text'>> & {
   /** Lost data can cause a violation long afterwards, so the nearest such fact comes before all others of its kind. */

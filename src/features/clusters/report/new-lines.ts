@@ -3,7 +3,7 @@
  * if no member printed it in that time. Lines that differ only in numbers and IDs count as one.
  */
 
-import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
+import { rowsOfKind } from '../../../../checkers/evidence/events/event-index.js';
 import type { History } from '../../../history/history.js';
 import { isMessageLoss } from '../../../history/lost-replies.js';
 import { KILL_MARKER } from '../../../history/member-losses.js';

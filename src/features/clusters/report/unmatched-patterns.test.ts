@@ -1,4 +1,4 @@
-import { formatUnmatchedRequest } from '../../../../checkers/analysis/futile-faults.js';
+import { formatUnmatchedRequest } from '../../../../checkers/evidence/faults/futile-faults.js';
 import type { TrafficExchange } from '../../../history/exchange.js';
 import { parsePostgresql } from '../traffic/postgresql/dialect.js';
 import { describeUnmatchedPattern, mergePatternRemarks } from './unmatched-patterns.js';

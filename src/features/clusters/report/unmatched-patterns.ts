@@ -1,12 +1,12 @@
-import { formatUnmatchedRequest } from '../../../../checkers/analysis/futile-faults.js';
-import { workloadStartTime } from '../../../../checkers/analysis/workload-start.js';
+import { workloadStartTime } from '../../../../checkers/evidence/events/workload-start.js';
+import { formatUnmatchedRequest } from '../../../../checkers/evidence/faults/futile-faults.js';
 import { trafficOfRun } from '../../../app/reports/node-logs.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/exchange.js';
-import type { MessagePattern } from '../../../run/faults/fault.js';
 import type { RunResult } from '../../../run/result.js';
 import { groupByKey } from '../../../support/collections.js';
-import { editDistance } from '../../../support/did-you-mean.js';
+import { editDistance } from '../../../support/text/did-you-mean.js';
+import type { MessagePattern } from '../../../system/faults/fault.js';
 import { listWirePatterns } from '../capture/run-tap.js';
 import { ALL_CLIENTS } from '../faults/lose-reply.js';
 import { matchesExchange } from '../traffic/protocols.js';

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { isRefusedResult } from '../../../../checkers/analysis/classify-reply.js';
+import { isRefusedResult } from '../../../../checkers/evidence/calls/classify-reply.js';
 import { findReportedError, listErrorsIn } from '../../../history/error-table.js';
 import { GIVEN_CLIENT, userOfArguments } from '../../../history/event.js';
 import { unwrapResult } from '../../../history/references.js';

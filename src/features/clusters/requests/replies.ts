@@ -2,7 +2,7 @@ import { WHOLE_RESULT } from '../../../history/event.js';
 import { parseExactJson } from '../../../history/json/exact-json.js';
 import { clipWireText } from '../../../history/secret-fields.js';
 import { isJsonContainer } from '../../../support/exact-numbers.js';
-import { truncateText } from '../../../support/format-text.js';
+import { truncateText } from '../../../support/text/format-text.js';
 import { ENVELOPE_FIELDS } from '../adapter/adapter.js';
 import { type DeclaredRequest, formatRequestValue } from '../adapter/api/requests.js';
 

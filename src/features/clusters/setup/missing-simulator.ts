@@ -3,7 +3,7 @@ import { relative, resolve } from 'node:path';
 import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
 import { findUnsupportedFault } from '../../../run/unsupported-faults.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { quoteForSh } from '../../../support/quote-for-sh.js';
+import { quoteForSh } from '../../../support/processes/quote-for-sh.js';
 import { whyNoSimulator } from '../../simulators/native/availability.js';
 import { whyOnlySimulated } from '../members/requirements.js';
 import { membersOf } from '../members/section.js';

@@ -1,6 +1,6 @@
-import { aimsAtWire, type PlannedFault } from '../../../run/faults/fault.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { isDrivenBySection } from '../../../scenario/section.js';
+import { aimsAtWire, type PlannedFault } from '../../../system/faults/fault.js';
 import { whyNotOnLoopback } from '../adapter/api/member-ports.js';
 import { listWirePatterns } from '../capture/run-tap.js';
 import { losesMemberMessages } from '../faults/lose-reply.js';

@@ -2,7 +2,7 @@ import { summarizeExit } from '../../../../checkers/more/protocol/exit-summary.j
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { AdapterSimulator } from '../../../history/header.js';
 import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
-import { bindToCurrentCore } from '../../../support/shared-core.js';
+import { bindToCurrentCore } from '../../../support/processes/shared-core.js';
 import {
   createMachineSimulator,
   type MachineSimulator,

@@ -1,4 +1,4 @@
-import { didYouMean } from '../../../support/did-you-mean.js';
+import { didYouMean } from '../../../support/text/did-you-mean.js';
 import type { DeadEnd } from '../../simulators/network/dead-ends.js';
 import { isLocalhost } from '../../simulators/network/packets.js';
 import type { MemberSetup } from './programs.js';

@@ -12,7 +12,6 @@ import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { EPOCH_SECONDS } from '../../../hosts/sim/clock.js';
 import { getOrCreate } from '../../../support/collections.js';
-import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import {
   fillCacheFolder,
   findCacheRoot,
@@ -20,7 +19,8 @@ import {
   locateCacheFolder,
   pruneCache,
   touchIfIntact,
-} from '../../../support/user-cache.js';
+} from '../../../support/files/user-cache.js';
+import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import type { LinkCommand } from '../../simulators/lockstep/environment.js';
 import { listBounds } from '../../simulators/native/bounds.js';
 import { findNativeLink } from '../../simulators/native/build.js';

@@ -7,7 +7,7 @@ import type { SimulatedDisk } from '../../../hosts/sim/disk.js';
 import type { FileData, FrozenContents } from '../../../hosts/sim/disk-contents.js';
 import { withActivity } from '../../../support/activity.js';
 import { getOrCreate } from '../../../support/collections.js';
-import { createCommandMemo, openCacheEntry, withCacheLock } from '../../../support/command-cache.js';
+import { createCommandMemo, openCacheEntry, withCacheLock } from '../../../support/files/command-cache.js';
 import { createMachineSimulator } from '../../simulators/machine-simulator.js';
 import { copyInstallLeftovers, type Leftovers, leftoversOf } from '../../simulators/native/leftovers.js';
 import { expandMemberTemplate } from '../adapter/api/member-template.js';

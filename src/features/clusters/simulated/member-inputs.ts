@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { locateExecutable } from '../../../support/executable-check.js';
-import { inheritForMember } from '../../../support/inherited-variables.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
-import type { ProgramInputs } from '../../../support/program-sources.js';
+import { locateExecutable } from '../../../support/processes/executable-check.js';
+import { inheritForMember } from '../../../support/processes/inherited-variables.js';
+import type { ProgramInputs } from '../../../support/user-code/program-sources.js';
 import { digestExecutable, holdsCode } from '../../simulators/native/identity.js';
 import type { NativeInputs } from '../../simulators/native/native-inputs.js';
 import { listMemberGroups, type MembersPlan } from '../adapter/api/members.js';

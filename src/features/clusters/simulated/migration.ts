@@ -2,7 +2,7 @@ import type { FileData, FrozenContents } from '../../../hosts/sim/disk-contents.
 import { splitStamp } from '../../../hosts/sim/stamped-log.js';
 import { withActivity } from '../../../support/activity.js';
 import { getOrCreate } from '../../../support/collections.js';
-import { createCommandMemo } from '../../../support/command-cache.js';
+import { createCommandMemo } from '../../../support/files/command-cache.js';
 import { createMachineSimulator, type MachineSimulator } from '../../simulators/machine-simulator.js';
 import { leftoversOf } from '../../simulators/native/leftovers.js';
 import type { NetworkLayout } from '../../simulators/network/layout.js';

@@ -1,9 +1,9 @@
 import { delimiter, dirname } from 'node:path';
 import type { AdapterSimulator } from '../../../history/header.js';
 import { getOrCreate } from '../../../support/collections.js';
-import { locateExecutable } from '../../../support/executable-check.js';
-import { inheritForMember } from '../../../support/inherited-variables.js';
 import { compiledEntry } from '../../../support/package-root.js';
+import { locateExecutable } from '../../../support/processes/executable-check.js';
+import { inheritForMember } from '../../../support/processes/inherited-variables.js';
 import { refusePortableAdapter } from '../../simulators/lockstep/adapter-kind.js';
 import {
   createAdapterLinkCommand,

@@ -1,5 +1,5 @@
-import { causalOrder } from '../../../../checkers/causal-delivery/checker.js';
-import { runChecker } from '../../../../checkers/core/run-checker.js';
+import { causalOrder } from '../../../../checkers/causal-order/checker.js';
+import { runChecker } from '../../../../checkers/verdict/run-checker.js';
 import { historyFromEvents, minimalHeader } from '../../../history/io/hand-written.js';
 import { captureMessage } from './captured-messages.js';
 

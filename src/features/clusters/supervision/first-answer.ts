@@ -1,8 +1,8 @@
 import { isUnavailableCode } from '../../../history/error-codes.js';
 import { statusOfReply } from '../../../history/error-table.js';
-import type { OperationCompletion } from '../../../run/clients/session.js';
 import { classifyCompletion } from '../../../run/drivers/completion-class.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import type { OperationCompletion } from '../../../system/clients/session.js';
 import { membersOf } from '../members/section.js';
 
 /**

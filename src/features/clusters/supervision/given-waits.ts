@@ -1,6 +1,6 @@
 import type { GivenWaits } from '../../../run/runner/participants.js';
 import type { RunContext } from '../../../run/runner/run-context.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import { memberTimeoutOf } from '../adapter/api/members.js';
 import { membersOf } from '../members/section.js';
 import { isUnserved, pauseBeforeRepeat } from './first-answer.js';

@@ -1,8 +1,8 @@
 import { type EventLine, INVARIANT_KINDS } from '../../../history/event.js';
 import { parseExactJson } from '../../../history/json/exact-json.js';
 import { MEMBER_MESSAGE_KINDS } from '../../../history/member-messages.js';
-import { scanPayload } from '../../../run/relay/payload.js';
-import { truncateText } from '../../../support/format-text.js';
+import { scanPayload } from '../../../hosts/payload.js';
+import { truncateText } from '../../../support/text/format-text.js';
 import { MAX_MEMBER_EVENT_LENGTH } from '../adapter/api/members.js';
 import type { MemberLine } from '../members/member-host.js';
 import { translateAntithesisLine } from './antithesis.js';
@@ -33,7 +33,7 @@ const MAX_QUOTED_LENGTH = 80;
 
 /**
  * Returns a function that records the events of members. They are stored as events of the run, because the node with a
- * member's name is its adapter. checkers/analysis/member-view.ts turns them into local events.
+ * member's name is its adapter. checkers/evidence/members/member-view.ts turns them into local events.
  */
 export function createMemberEventReader(ports: MemberEventPorts): (lines: Iterable<MemberLine>) => void {
   let lineCount = 0;

@@ -1,7 +1,7 @@
 import type { NewEvent } from '../../../history/event.js';
 import type { RoleSpec } from '../../../history/header.js';
-import type { PlannedFault } from '../../../run/faults/fault.js';
 import type { Relay } from '../../../run/relay/relay.js';
+import type { PlannedFault } from '../../../system/faults/fault.js';
 
 /**
  * Returns a function that follows the recorded events for those of members that change a role, or begin or end a fault. The

@@ -1,5 +1,5 @@
-import type { NodeAction } from '../../../run/faults/fault.js';
 import { publishWork } from '../../../support/work-channel.js';
+import type { NodeAction } from '../../../system/faults/fault.js';
 import type { MemberHost } from '../members/member-host.js';
 
 /** Starts, kills and pauses the members. When faults overlap, a member recovers only when the last one ends. */

@@ -1,4 +1,4 @@
-import { listUntolerated } from '../../../../checkers/core/preconditions.js';
+import { listUntolerated } from '../../../../checkers/evidence/faults/preconditions.js';
 import { FAULT_KINDS, isOperatorKind } from '../../../history/fault-kinds.js';
 import type { RunContext } from '../../../run/runner/run-context.js';
 import { conditionsOf } from '../../../scenario/conditions.js';

@@ -1,11 +1,11 @@
 import { rolesOf } from '../../../history/groups.js';
 import { isUpdate } from '../../../history/updates.js';
 import type { Body } from '../../../hosts/node-api/message.js';
-import { startCoroutine } from '../../../run/clients/session.js';
-import { FOLLOWER, parseAllBut } from '../../../run/faults/dynamic-targets.js';
-import type { PlannedFault } from '../../../run/faults/fault.js';
 import type { RunContext } from '../../../run/runner/run-context.js';
-import { didYouMean } from '../../../support/did-you-mean.js';
+import { didYouMean } from '../../../support/text/did-you-mean.js';
+import { startCoroutine } from '../../../system/clients/session.js';
+import { FOLLOWER, parseAllBut } from '../../../system/faults/dynamic-targets.js';
+import type { PlannedFault } from '../../../system/faults/fault.js';
 import { type AdapterFeatures, whyAdapterLacks } from '../adapter/api/adapter-protocol.js';
 import { type MembersPlan, memberTimeoutOf, nameMembersByGroup } from '../adapter/api/members.js';
 import { listServerGroups, type Migration } from '../adapter/api/migration.js';

@@ -1,8 +1,8 @@
 import { literalTextOf, type UnmatchedPattern } from '../../../history/member-output.js';
-import { findFirstMatch, matchWithinLimit, SLOW_PATTERN_ADVICE } from '../../../support/bounded-match.js';
 import { getOrCreate } from '../../../support/collections.js';
-import { truncateText } from '../../../support/format-text.js';
-import { compilePrintPattern } from '../../../support/print-pattern.js';
+import { findFirstMatch, matchWithinLimit, SLOW_PATTERN_ADVICE } from '../../../support/patterns/bounded-match.js';
+import { compilePrintPattern } from '../../../support/patterns/print-pattern.js';
+import { truncateText } from '../../../support/text/format-text.js';
 import type { Member } from '../adapter/api/members.js';
 import { listPrintPatterns, type PrintPattern, type PrintsSection } from '../adapter/api/prints.js';
 import type { MemberLine } from '../members/member-host.js';

@@ -1,7 +1,7 @@
 import type { Host } from '../../../hosts/host.js';
-import { findFirstMatch, matchWithinLimit, SLOW_PATTERN_ADVICE } from '../../../support/bounded-match.js';
 import { getOrCreate } from '../../../support/collections.js';
-import { truncateText } from '../../../support/format-text.js';
+import { findFirstMatch, matchWithinLimit, SLOW_PATTERN_ADVICE } from '../../../support/patterns/bounded-match.js';
+import { truncateText } from '../../../support/text/format-text.js';
 import type { ConsoleCall, ConsoleReply } from '../adapter/api/console-protocol.js';
 import { type LineSplitter, listLineTexts, type TerminalLine } from './terminal-lines.js';
 

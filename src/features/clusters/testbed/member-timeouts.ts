@@ -1,4 +1,4 @@
-import { LONG_SILENCE } from '../../../../checkers/analysis/thresholds.js';
+import { LONG_SILENCE } from '../../../../checkers/evidence/availability/thresholds.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { isDrivenBySection } from '../../../scenario/section.js';
 import { clusterOf } from '../adapter/api/members.js';

@@ -4,8 +4,8 @@ import type { HostTraits, PlannedCommand, ProgramEnvironment, TestbedSetup } fro
 import type { Scenario } from '../../../scenario/scenario.js';
 import { hasPinnedSchedule } from '../../../scenario/section.js';
 import { addIfAbsent } from '../../../support/collections.js';
-import { inheritForMember } from '../../../support/inherited-variables.js';
-import { listProgramSources } from '../../../support/program-sources.js';
+import { inheritForMember } from '../../../support/processes/inherited-variables.js';
+import { listProgramSources } from '../../../support/user-code/program-sources.js';
 import { whyNoSimulator } from '../../simulators/native/availability.js';
 import { findNativeLink } from '../../simulators/native/build.js';
 import { listMemberGroups, type MembersPlan } from '../adapter/api/members.js';

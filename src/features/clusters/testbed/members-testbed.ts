@@ -1,5 +1,5 @@
-import { faultImpactOf, scenarioFaultsOf } from '../../../../checkers/core/exercise/faults.js';
-import { type Obligation, obligate } from '../../../../checkers/core/obligations/obligation.js';
+import { type Obligation, obligate } from '../../../../checkers/base/obligation.js';
+import { faultImpactOf, scenarioFaultsOf } from '../../../../checkers/evidence/faults/fault-impact.js';
 import type { History } from '../../../history/history.js';
 import type { HostNeeds, Testbed } from '../../../run/testbed.js';
 import type { Scenario } from '../../../scenario/scenario.js';

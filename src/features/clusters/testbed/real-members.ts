@@ -1,7 +1,7 @@
 import { isSystemCommand } from '../../../run/open-system.js';
 import { ATTACHED_NODES, type AttachedTestbed, type AttachTestbed, type Testbed } from '../../../run/testbed.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { inheritForMember } from '../../../support/inherited-variables.js';
+import { inheritForMember } from '../../../support/processes/inherited-variables.js';
 import { joinTaps, type NetworkTap } from '../../simulators/network/tap.js';
 import type { WireListener } from '../../simulators/network/wire.js';
 import { clusterOf } from '../adapter/api/members.js';

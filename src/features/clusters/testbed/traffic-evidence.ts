@@ -1,4 +1,4 @@
-import { hasServerErrorNote } from '../../../../checkers/core/verdict.js';
+import { hasServerErrorNote } from '../../../../checkers/base/verdict.js';
 import type { Testbed } from '../../../run/testbed.js';
 import { isDrivenBySection } from '../../../scenario/section.js';
 import { joinTaps } from '../../simulators/network/tap.js';

@@ -1,7 +1,7 @@
-import type { MessageInfo } from '../../../run/faults/fault.js';
 import { type ChannelConditions, createChannelConditions } from '../../../run/relay/channel-conditions.js';
 import { combineDecisions } from '../../../run/relay/message-outcome.js';
 import type { Relay } from '../../../run/relay/relay.js';
+import type { MessageInfo } from '../../../system/faults/fault.js';
 import type { RoutePorts } from '../../simulators/network/routes.js';
 import type { WireListener } from '../../simulators/network/wire.js';
 import { matchesExchange } from '../traffic/protocols.js';

@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import { decodeSegments, summarizeExchange } from '../../../../test/support/decode-segments.js';
 import { expectGolden } from '../../../../test/support/golden.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
-import { addSecrets } from '../../../support/redact.js';
+import { addSecrets } from '../../../support/secrets/redact.js';
 import { matchesExchange } from './protocols.js';
 import { parseTraffic, serializeTraffic } from './traffic-file.js';
 

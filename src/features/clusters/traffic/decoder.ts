@@ -1,5 +1,5 @@
 import type { TrafficExchange, TrafficProtocol } from '../../../history/exchange.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import { type ByteStream, type Parsing, UndecodableError } from './byte-stream.js';
 import type { NatsWireMessage } from './nats/message.js';
 import type { RedisWireCall } from './redis/call.js';

@@ -1,6 +1,6 @@
 import { maskReportText } from '../../../history/output-masking.js';
 import { clipWireText as clip } from '../../../history/secret-fields.js';
-import { addSecrets } from '../../../support/redact.js';
+import { addSecrets } from '../../../support/secrets/redact.js';
 import { parsePostgresql } from './postgresql/dialect.js';
 import { formatResultRow } from './sql/results.js';
 import { formatSql } from './sql/statement.js';

@@ -1,5 +1,5 @@
 import { isSecretField, rememberSecret } from '../../../history/secret-fields.js';
-import { SECRET_MASK } from '../../../support/seen-secrets.js';
+import { SECRET_MASK } from '../../../support/secrets/seen-secrets.js';
 
 export const WIRE_MASK = SECRET_MASK;
 

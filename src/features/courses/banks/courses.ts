@@ -1,4 +1,4 @@
-import type { System } from '../../../banks/system/system.js';
+import type { System } from '../../../system/system.js';
 import { type Course, type CourseBank, findCourseBank } from '../course/course.js';
 import { readBranchInput } from './branch-bank/input.js';
 import { readBranchOutput } from './branch-bank/output.js';

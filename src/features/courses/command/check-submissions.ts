@@ -13,7 +13,7 @@ import { escapeTerminal } from '../../../report/escape.js';
 import type { Report } from '../../../report/report.js';
 import { numberViolations } from '../../../report/violations.js';
 import type { CheckOverrides } from '../../../run/check-run.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import { AssignmentInputError } from '../course/assignment.js';
 import { countComparedValues } from '../explainers.js';
 import { UnreadableArgumentError } from '../inputs/read-text.js';

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { System } from '../../../banks/system/system.js';
+import type { System } from '../../../system/system.js';
 import { courseOf } from '../banks/courses.js';
 import {
   type AssignmentCommand,

@@ -1,4 +1,4 @@
-import { didYouMean } from '../../../support/did-you-mean.js';
+import { didYouMean } from '../../../support/text/did-you-mean.js';
 import type { AssignmentInputError } from '../course/assignment.js';
 import type { Prompt } from '../course/prompt.js';
 import { UnknownCommandError } from '../course/prompt-line.js';

@@ -1,5 +1,5 @@
-import type { System } from '../../../banks/system/system.js';
 import type { Header } from '../../../history/header.js';
+import type { System } from '../../../system/system.js';
 import type {
   AssignmentCommand,
   AssignmentFile,

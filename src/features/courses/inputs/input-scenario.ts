@@ -1,4 +1,4 @@
-import { finalReadsOf } from '../../../../checkers/analysis/final-reads.js';
+import { finalReadsOf } from '../../../../checkers/evidence/replicas/final-reads.js';
 import type { EventLine } from '../../../history/event.js';
 import type { History } from '../../../history/history.js';
 import type { Scenario } from '../../../scenario/scenario.js';

@@ -1,8 +1,8 @@
 import { applyDeploymentFlags, flagProblemError } from '../../../app/options/deployment-settings.js';
 import { formatOptions } from '../../../app/options/run-request.js';
 import { UsageError } from '../../../app/usage-error.js';
-import type { System } from '../../../banks/system/system.js';
 import { ScenarioError } from '../../../scenario/scenario-error.js';
+import type { System } from '../../../system/system.js';
 import { courseOf } from '../banks/courses.js';
 import type { InputSettings } from '../course/assignment.js';
 import { parseLiveScenario } from '../live/live-scenario.js';

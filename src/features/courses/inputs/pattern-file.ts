@@ -1,6 +1,6 @@
 import { UsageError } from '../../../app/usage-error.js';
-import type { System } from '../../../banks/system/system.js';
 import { readSourceFile } from '../../../scenario/source-file.js';
+import type { System } from '../../../system/system.js';
 import { type AssignmentFile, AssignmentInputError, OutputPatternError } from '../course/assignment.js';
 import { compilePatternFiles } from '../program/output-history.js';
 

@@ -1,7 +1,7 @@
 import { closeSync, openSync } from 'node:fs';
 import { UsageError } from '../../../app/usage-error.js';
-import { decodeLossily, normalizeNewlines, SAVE_AS_TEXT_HINT } from '../../../support/plain-text.js';
-import { formatByteLimit, readBounded } from '../../../support/read-bounded.js';
+import { formatByteLimit, readBounded } from '../../../support/files/read-bounded.js';
+import { decodeLossily, normalizeNewlines, SAVE_AS_TEXT_HINT } from '../../../support/text/plain-text.js';
 import { type AssignmentFile, AssignmentInputError } from '../course/assignment.js';
 import { stripFormatting } from './strip-formatting.js';
 

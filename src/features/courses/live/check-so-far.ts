@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import type { Verdict } from '../../../../checkers/core/verdict.js';
+import type { Verdict } from '../../../../checkers/base/verdict.js';
 import type { Header } from '../../../history/header.js';
 import type { History } from '../../../history/history.js';
 import { readHistoryPrefix } from '../../../history/io/read.js';

@@ -1,4 +1,3 @@
-import type { OperationCompletion } from '../../../run/clients/session.js';
 import type { DriverContext } from '../../../run/drivers/driver.js';
 import type { ScenarioDriver } from '../../../run/drivers/scenario-driver.js';
 import {
@@ -7,10 +6,11 @@ import {
   stepExecutorPortsOf,
   type UntilOutcome,
 } from '../../../run/drivers/steps.js';
-import { FAULTS } from '../../../run/faults/registry.js';
 import type { ScenarioRunOptions } from '../../../run/run-options.js';
 import { findFaultUnsupportedBy } from '../../../run/unsupported-faults.js';
 import type { OperationStep, Scenario, ScenarioStep } from '../../../scenario/scenario.js';
+import type { OperationCompletion } from '../../../system/clients/session.js';
+import { FAULTS } from '../../../system/faults/registry.js';
 import { StepError } from './errors.js';
 import { createStepResolver, type ResolvedStep, type StepDocument } from './live-scenario.js';
 

@@ -2,7 +2,6 @@ import { statSync } from 'node:fs';
 import type { EventLine } from '../../../history/event.js';
 import type { History } from '../../../history/history.js';
 import { replaceHistoryHeader } from '../../../history/io/replace-header.js';
-import { findMigrationOperation } from '../../../run/clients/migration.js';
 import { createRunHeader } from '../../../run/header.js';
 import type { RunResult } from '../../../run/result.js';
 import { runScenario } from '../../../run/run.js';
@@ -10,6 +9,7 @@ import type { ScenarioRunOptions, StartedRun } from '../../../run/run-options.js
 import type { RunProgress } from '../../../run/runner/progress.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { MAX_SCENARIO_CLIENTS } from '../../../scenario/schema/workload.js';
+import { findMigrationOperation } from '../../../system/clients/migration.js';
 import { checkSoFar, checkSoFarInWorker, type HistorySoFar, readHistorySoFar } from './check-so-far.js';
 import { RunEndedError } from './errors.js';
 import { createLiveDriver, type StepOutcome } from './live-driver.js';

@@ -1,8 +1,8 @@
-import type { System } from '../../../banks/system/system.js';
 import { RECORDED_SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
 import { parseScenario } from '../../../scenario/parse.js';
 import type { Scenario, ScenarioStep } from '../../../scenario/scenario.js';
 import { ScenarioError, type ScenarioProblem } from '../../../scenario/scenario-error.js';
+import type { System } from '../../../system/system.js';
 import { StepError } from './errors.js';
 
 /** A step as it is written in a scenario file. */

@@ -1,9 +1,9 @@
-import type { System } from '../../../banks/system/system.js';
 import type { History } from '../../../history/history.js';
 import { setImportWarnings, setRuledOutVerdicts } from '../../../history/import-notes.js';
 import { HistoryError } from '../../../history/io/errors.js';
 import { parseHistory } from '../../../history/io/read.js';
-import { stripLogPrefixes } from '../../../support/plain-text.js';
+import { stripLogPrefixes } from '../../../support/text/plain-text.js';
+import type { System } from '../../../system/system.js';
 import { courseOf } from '../banks/courses.js';
 import {
   type AssignmentFile,

@@ -1,9 +1,9 @@
-import type { GivenList } from '../../../banks/system/system.js';
 import type { ScenarioDocument } from '../../../scenario/document.js';
 import { resolvePositiveDuration } from '../../../scenario/resolve/durations.js';
 import { listGivenRequests } from '../../../scenario/resolve/references.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { planOf, type Section, type SectionContext } from '../../../scenario/section.js';
+import type { GivenList } from '../../../system/system.js';
 import type { InputSettings } from '../course/assignment.js';
 import { findCourseBank } from '../course/course.js';
 import { PROGRAM_SCHEMA } from './schema.js';

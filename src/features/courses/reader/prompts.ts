@@ -1,4 +1,4 @@
-import { stripLinePrefix } from '../../../support/line-prefix.js';
+import { stripLinePrefix } from '../../../support/text/line-prefix.js';
 import type { LineRole } from './facts.js';
 import type { OutputContext } from './tokens.js';
 import { parseTransferStatus } from './transfer-status.js';

@@ -1,4 +1,4 @@
-import { editDistance } from '../../../support/did-you-mean.js';
+import { editDistance } from '../../../support/text/did-you-mean.js';
 
 const words = (list: string): ReadonlySet<string> => new Set(list.split(/\s+/));
 

@@ -1,18 +1,18 @@
-import type { Checker, Findings, TimeBudget } from '../../../../checkers/core/checker.js';
-import { createFindings, uncheckedFindings } from '../../../../checkers/core/findings.js';
-import { BudgetExhaustedError } from '../../../../checkers/core/search-budget.js';
+import type { Checker, Findings, TimeBudget } from '../../../../checkers/base/checker.js';
+import { createFindings, uncheckedFindings } from '../../../../checkers/base/findings.js';
+import { BudgetExhaustedError } from '../../../../checkers/base/search-budget.js';
+import { explainWithStates, withGeneralSearch } from '../../../../checkers/engines/order/general-partition.js';
+import type { TimedOp } from '../../../../checkers/engines/order/model.js';
+import { requireObservation } from '../../../../checkers/engines/order/observations.js';
+import { checkPartitions } from '../../../../checkers/engines/order/report-partitions.js';
 import { linearizability } from '../../../../checkers/more/linearizability/checker.js';
-import { explainWithStates, withGeneralSearch } from '../../../../checkers/more/linearizability/general-partition.js';
-import { requireObservation } from '../../../../checkers/more/linearizability/observations.js';
-import { checkPartitions } from '../../../../checkers/more/linearizability/report-partitions.js';
-import type { TimedOp } from '../../../../checkers/more/linearizability/search.js';
 import { UsageError } from '../../../app/usage-error.js';
 import type { CustomModel } from '../../../app/user-model.js';
 import { type Call, callLogOf } from '../../../history/call-log.js';
 import type { History } from '../../../history/history.js';
 import { addIfAbsent, getOrCreate, groupByKey } from '../../../support/collections.js';
-import { fingerprintOf } from '../../../support/fingerprint.js';
-import { runUserCheck, userCallLimitSeconds } from '../../../support/user-code-guards.js';
+import { fingerprintOf } from '../../../support/data/fingerprint.js';
+import { runUserCheck, userCallLimitSeconds } from '../../../support/user-code/user-code-guards.js';
 import { auditModel } from './audit-model.js';
 import { abbreviateValue, BrokenModelError, type GuardedModel, guardModel, ProcessNeededError } from './guard-model.js';
 

@@ -1,14 +1,14 @@
 import { isPromise } from 'node:util/types';
-import { formatThrown } from '../../../../checkers/core/custom-checker.js';
-import type { SequentialModel } from '../../../../checkers/more/linearizability/search.js';
+import type { SequentialModel } from '../../../../checkers/engines/order/model.js';
+import { formatThrown } from '../../../../checkers/verdict/custom-checker.js';
 import type { CustomModel, ModelInput } from '../../../app/user-model.js';
 import type { Call } from '../../../history/call-log.js';
 import { getOrCreate } from '../../../support/collections.js';
-import { type DataDigest, digestData, isSameData } from '../../../support/data-digest.js';
-import { type DataSnapshot, isUnchanged, takeSnapshot } from '../../../support/data-snapshot.js';
-import { fingerprintOf } from '../../../support/fingerprint.js';
-import { truncateText } from '../../../support/format-text.js';
-import { callUserCode, EndlessCallError } from '../../../support/user-code-guards.js';
+import { type DataDigest, digestData, isSameData } from '../../../support/data/data-digest.js';
+import { type DataSnapshot, isUnchanged, takeSnapshot } from '../../../support/data/data-snapshot.js';
+import { fingerprintOf } from '../../../support/data/fingerprint.js';
+import { truncateText } from '../../../support/text/format-text.js';
+import { callUserCode, EndlessCallError } from '../../../support/user-code/user-code-guards.js';
 
 /** Thrown when a user's model breaks its contract. The message starts with the name of the function. */
 export class BrokenModelError extends Error {}

@@ -5,7 +5,7 @@ const FAMILIES = ['read-committed', 'read-atomic', 'causal', 'prefix', 'snapshot
 type Family = (typeof FAMILIES)[number];
 
 /**
- * What an isolation level requires. This deliberately repeats checkers/serializability/levels.ts instead of importing
+ * What an isolation level requires. This deliberately repeats checkers/engines/transactions/levels.ts instead of importing
  * it.
  */
 export interface LevelDefinition {

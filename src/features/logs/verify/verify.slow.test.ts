@@ -1,4 +1,4 @@
-import { ISOLATION_LEVELS, type IsolationLevel } from '../../../../checkers/serializability/levels.js';
+import { ISOLATION_LEVELS, type IsolationLevel } from '../../../../checkers/engines/transactions/levels.js';
 import { isAllowedByBruteForce } from '../../../../test/support/transactions/brute-force.js';
 import { randomTransactions } from '../../../../test/support/transactions/random-transactions.js';
 import type { Certificate, CycleEdge } from '../../../history/certificate.js';

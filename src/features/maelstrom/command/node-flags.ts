@@ -4,9 +4,9 @@ import { parseIntegerFlag } from '../../../app/options/numbers.js';
 import { UsageError } from '../../../app/usage-error.js';
 import { ID_PATTERN } from '../../../history/event.js';
 import { MAX_SCENARIO_NODES } from '../../../scenario/schema/nodes.js';
-import { findMissingScript, NOT_ON_PATH, whyNotRunnable } from '../../../support/executable-check.js';
 import { findFolderContaining } from '../../../support/package-root.js';
-import { decodeLossily, normalizeNewlines } from '../../../support/plain-text.js';
+import { findMissingScript, NOT_ON_PATH, whyNotRunnable } from '../../../support/processes/executable-check.js';
+import { decodeLossily, normalizeNewlines } from '../../../support/text/plain-text.js';
 import type { MaelstromFlags } from './test-flags.js';
 
 const DEFAULT_NODE_IDS = ['n1', 'n2', 'n3', 'n4', 'n5'];

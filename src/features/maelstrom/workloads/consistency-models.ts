@@ -3,7 +3,7 @@ import {
   levelImplies,
   SELECTABLE_LEVELS,
   type SelectableLevel,
-} from '../../../../checkers/serializability/levels.js';
+} from '../../../../checkers/engines/transactions/levels.js';
 
 /** A level that a model implies, and one that implies the model. */
 type Bounds = readonly [necessary: SelectableLevel, sufficient: SelectableLevel];

@@ -1,5 +1,5 @@
-import { isPossibleSum } from '../../../banks/system/final-reads.js';
 import { integerIn } from '../../../hosts/node-api/random.js';
+import { isPossibleSum } from '../../../system/final-reads.js';
 import { defineMaelstromSystem, type MaelstromSystem, rpcOperation } from './define.js';
 
 const MAX_DELTA = 4;

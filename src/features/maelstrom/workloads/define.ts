@@ -1,8 +1,8 @@
-import { defineSystem, type SystemDefinition } from '../../../banks/system/define-system.js';
-import type { System } from '../../../banks/system/system.js';
 import { HTTP_STATUS } from '../../../history/event.js';
 import type { MessageSpec, PromiseSpec, SystemSpec } from '../../../history/header.js';
-import type { ClientOperation, SingleRequestOperation } from '../../../run/clients/operation.js';
+import type { ClientOperation, SingleRequestOperation } from '../../../system/clients/operation.js';
+import { defineSystem, type SystemDefinition } from '../../../system/define-system.js';
+import type { System } from '../../../system/system.js';
 
 /** The JSON Schema of each field of a message. All of them are required. */
 type FieldSchemas = Readonly<Record<string, object>>;

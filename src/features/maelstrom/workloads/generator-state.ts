@@ -1,4 +1,4 @@
-import type { GenerationContext } from '../../../run/clients/operation.js';
+import type { GenerationContext } from '../../../system/clients/operation.js';
 
 /** Returns the generator state with this name. The first call in a run creates it. */
 export function generatorState<State>(

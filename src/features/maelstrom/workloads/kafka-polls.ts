@@ -1,4 +1,4 @@
-import type { CatchUpReader, EndedOperation } from '../../../banks/system/system.js';
+import type { CatchUpReader, EndedOperation } from '../../../system/system.js';
 
 export type Offsets = Readonly<Record<string, number>>;
 

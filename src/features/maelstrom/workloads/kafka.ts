@@ -1,5 +1,5 @@
 import { DEFAULT_LOG_RULES } from '../../../../checkers/more/message-log/checker.js';
-import type { ClientContext, ClientProgram, OperationCoroutine } from '../../../run/clients/operation.js';
+import type { ClientContext, ClientProgram, OperationCoroutine } from '../../../system/clients/operation.js';
 import { closedObjectSchema, defineMaelstromSystem, type MaelstromRpc, rpcOperation } from './define.js';
 import { createFinalPoller, highestOffsetsOf, type Offsets } from './kafka-polls.js';
 import { drawKey, drawWrite, KEY_POOL_DEFAULTS, KEY_POOL_FIELDS, keysInUse } from './key-pool.js';

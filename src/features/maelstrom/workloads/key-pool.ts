@@ -1,4 +1,4 @@
-import type { GenerationContext } from '../../../run/clients/operation.js';
+import type { GenerationContext } from '../../../system/clients/operation.js';
 import { generatorState } from './generator-state.js';
 
 /** The keys of a workload that writes unique values. A few are in use at a time, and each takes only so many writes. */

@@ -1,11 +1,11 @@
-import { distinctKeys } from '../../../banks/system/final-reads.js';
 import { integerIn } from '../../../hosts/node-api/random.js';
 import type {
   ClientProgram,
   GenerationContext,
   ObservedOperation,
   OperationCoroutine,
-} from '../../../run/clients/operation.js';
+} from '../../../system/clients/operation.js';
+import { distinctKeys } from '../../../system/final-reads.js';
 import { defineMaelstromSystem, rpcOperation } from './define.js';
 import { generatorState, nextInSequence } from './generator-state.js';
 

@@ -1,7 +1,7 @@
-import { hasAllElements, serializeElements } from '../../../banks/system/final-reads.js';
-import type { FinalRead } from '../../../banks/system/system.js';
 import type { PromiseSpec } from '../../../history/header.js';
-import type { SingleRequestOperation } from '../../../run/clients/operation.js';
+import type { SingleRequestOperation } from '../../../system/clients/operation.js';
+import { hasAllElements, serializeElements } from '../../../system/final-reads.js';
+import type { FinalRead } from '../../../system/system.js';
 import { closedObjectSchema, defineMaelstromSystem, type MaelstromRpc, rpcOperation } from './define.js';
 import { nextInSequence } from './generator-state.js';
 import { buildTopology, TOPOLOGY_NAMES, type TopologyName } from './topology.js';

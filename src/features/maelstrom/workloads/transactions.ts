@@ -1,8 +1,8 @@
-import { ANOMALY_DESCRIPTIONS } from '../../../../checkers/serializability/anomalies.js';
-import { distinctKeys } from '../../../banks/system/final-reads.js';
-import type { EndedOperation, SetupRequest } from '../../../banks/system/system.js';
+import { ANOMALY_DESCRIPTIONS } from '../../../../checkers/engines/transactions/anomalies.js';
 import { integerIn } from '../../../hosts/node-api/random.js';
-import type { GenerationContext } from '../../../run/clients/operation.js';
+import type { GenerationContext } from '../../../system/clients/operation.js';
+import { distinctKeys } from '../../../system/final-reads.js';
+import type { EndedOperation, SetupRequest } from '../../../system/system.js';
 import { CONSISTENCY_MODELS, checkOptionsOfModels } from './consistency-models.js';
 import { closedObjectSchema, defineMaelstromSystem, type MaelstromSystem } from './define.js';
 import { countSchema, drawKey, drawWrite, KEY_POOL_DEFAULTS, KEY_POOL_FIELDS } from './key-pool.js';

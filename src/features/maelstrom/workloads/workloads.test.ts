@@ -1,7 +1,7 @@
+import { UNSUPPORTED_LEVELS } from '../../../../checkers/engines/transactions/levels.js';
 import { CHECKERS } from '../../../../checkers/registry.js';
-import { UNSUPPORTED_LEVELS } from '../../../../checkers/serializability/levels.js';
 import { keyedRandom } from '../../../hosts/node-api/random.js';
-import type { GenerationContext } from '../../../run/clients/operation.js';
+import type { GenerationContext } from '../../../system/clients/operation.js';
 import { CONSISTENCY_MODELS, checkOptionsOfModels } from './consistency-models.js';
 import { buildTopology, type TopologyName } from './topology.js';
 import { MAELSTROM_SYSTEMS } from './workloads.js';

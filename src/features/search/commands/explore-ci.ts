@@ -1,9 +1,9 @@
-import { ruleOfFinding } from '../../../../checkers/core/finding-id.js';
+import { ruleOfFinding } from '../../../../checkers/base/finding-id.js';
 import { EXIT } from '../../../app/exit-code.js';
 import type { GithubAnnotation } from '../../../report/ci/github.js';
 import { renderSearchJunit, type SearchSuite } from '../../../report/ci/junit.js';
 import { PLAIN_LAYOUT } from '../../../report/terminal/layout.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import { listViolatedRules } from '../explore/tally.js';
 import { exitCodeOfExploration } from '../session/exploration-outcome.js';
 import { type ExploreReport, rerunRangeCommand, rerunSeedCommand } from '../session/explore-report.js';

@@ -1,4 +1,4 @@
-import { isDeath, ruleOfFinding } from '../../../../checkers/core/finding-id.js';
+import { isDeath, ruleOfFinding } from '../../../../checkers/base/finding-id.js';
 import type { PageAdder } from '../../../app/reports/html-file.js';
 import { nodeLogsOfRun } from '../../../app/reports/node-logs.js';
 import { describeHostChoice } from '../../../app/run/host-choice.js';
@@ -6,7 +6,7 @@ import { buildRunReport } from '../../../app/run/run-report.js';
 import { createOverviewEntry, type OverviewEntry, type OverviewRow } from '../../../report/html/overview-entry.js';
 import type { Overview, OverviewGroup } from '../../../report/html/overview-groups.js';
 import { PLAIN_LAYOUT } from '../../../report/terminal/layout.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import type { Exploration } from '../explore/exploration.js';
 import type { ExplorationOutcome } from '../explore/search-obligations.js';
 import { listViolatedRules, type SeedFinding } from '../explore/tally.js';

@@ -13,7 +13,6 @@ import { noSocketsError } from '../../../app/run/pcap-option.js';
 import { createScenarioOverride } from '../../../app/run/scenario-overrides.js';
 import { resolveSystemFlag } from '../../../app/system-argument.js';
 import { UsageError } from '../../../app/usage-error.js';
-import type { System } from '../../../banks/system/system.js';
 import type { AddCommand } from '../../../cli/command.js';
 import { runScenarioFiles } from '../../../cli/commands/run.js';
 import { type CliConsole, contextOf } from '../../../cli/console.js';
@@ -29,7 +28,8 @@ import { renderTerminalReport } from '../../../report/terminal/terminal-report.j
 import { openScenario, parseRecordedScenario } from '../../../run/open-scenario.js';
 import { withActivity } from '../../../support/activity.js';
 import { fileOfScenarioPath } from '../../../support/scenario-path.js';
-import { listPlaceholders } from '../../../support/secret-placeholders.js';
+import { listPlaceholders } from '../../../support/secrets/secret-placeholders.js';
+import type { System } from '../../../system/system.js';
 import { debugRun, type InspectionFlags, inspectRun } from '../replay/inspect-run.js';
 import { type ReplayResult, replayRecordedRun } from '../replay/replay.js';
 import type { ReplayDifference } from '../replay/replay-nodes.js';

@@ -1,4 +1,4 @@
-import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
+import { rowsOfKind } from '../../../../checkers/evidence/events/event-index.js';
 import type { History } from '../../../history/history.js';
 import { readTrafficRoutes } from '../../../history/traffic-events.js';
 import { groupByKey } from '../../../support/collections.js';

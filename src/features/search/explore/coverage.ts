@@ -1,4 +1,4 @@
-import { faultInstancesOf } from '../../../../checkers/core/exercise/faults.js';
+import { faultInstancesOf } from '../../../../checkers/evidence/faults/fault-impact.js';
 import { harnessOf } from '../../../history/event.js';
 import { findFaultKind } from '../../../history/fault-kinds.js';
 import type { History } from '../../../history/history.js';

@@ -1,8 +1,8 @@
 import { mutexLedger } from '../../../banks/mutex-ledger/system.js';
-import type { System } from '../../../banks/system/system.js';
 import type { NodeProgram } from '../../../hosts/node-api/program.js';
 import { checkInSimulation } from '../../../run/simulate-in-memory.js';
 import { observeActivities } from '../../../support/activity.js';
+import type { System } from '../../../system/system.js';
 import { createStepScenario, measureProfile } from '../generate/pilot.js';
 import { createPilotScenario } from '../generate/setups.js';
 import { createPilotRuns, type PilotRuns } from './pilot-runs.js';

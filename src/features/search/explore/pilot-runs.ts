@@ -1,4 +1,4 @@
-import { listFindingIds } from '../../../../checkers/core/finding-id.js';
+import { listFindingIds } from '../../../../checkers/base/finding-id.js';
 import {
   checkRecording,
   type Recording,

@@ -1,5 +1,5 @@
-import { concludeObligations } from '../../../../checkers/core/obligations/conclude.js';
-import { obligate } from '../../../../checkers/core/obligations/obligation.js';
+import { obligate } from '../../../../checkers/base/obligation.js';
+import { concludeObligations } from '../../../../checkers/verdict/obligations/conclude.js';
 import { evaluateExploration } from './search-obligations.js';
 import { createSeedTally, mergeTally, type SeedTally, tallyRun } from './tally.js';
 

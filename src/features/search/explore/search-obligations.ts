@@ -1,7 +1,7 @@
-import type { ExpectedVerdict } from '../../../../checkers/core/expected-verdict.js';
-import { ruleOfFinding } from '../../../../checkers/core/finding-id.js';
-import { decideRuns } from '../../../../checkers/core/obligations/many-runs.js';
-import { decide, type Obligation, obligate } from '../../../../checkers/core/obligations/obligation.js';
+import { ruleOfFinding } from '../../../../checkers/base/finding-id.js';
+import { decide, type Obligation, obligate } from '../../../../checkers/base/obligation.js';
+import type { ExpectedVerdict } from '../../../../checkers/verdict/expected-verdict.js';
+import { decideRuns } from '../../../../checkers/verdict/obligations/many-runs.js';
 import { findFaultKind } from '../../../history/fault-kinds.js';
 import type { ScenarioExpectation } from '../../../scenario/scenario.js';
 import { listViolatedRules, mergedRunsOf, type SeedTally } from './tally.js';

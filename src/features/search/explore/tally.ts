@@ -1,27 +1,27 @@
-import { hasMessageBetweenNodes } from '../../../../checkers/core/exercise/fault-touch.js';
-import { scenarioFaultsOf } from '../../../../checkers/core/exercise/faults.js';
 import {
   findingIdOf,
   formatFindingId,
   isDeath,
   parseFindingId,
   ruleOfFinding,
-} from '../../../../checkers/core/finding-id.js';
-import { quoteMemberError } from '../../../../checkers/core/member-output.js';
-import type { RunVerdict } from '../../../../checkers/core/obligations/conclude.js';
-import { listActionCalls } from '../../../../checkers/core/obligations/faults.js';
-import { isAboutFaults, type MergedRuns, weighRun } from '../../../../checkers/core/obligations/many-runs.js';
-import { type MergedObligations, mergeObligations } from '../../../../checkers/core/obligations/merge.js';
+} from '../../../../checkers/base/finding-id.js';
 import {
   isBlocking,
   isDefect,
   isNote,
   type Obligation,
   sortObligations,
-} from '../../../../checkers/core/obligations/obligation.js';
-import { mayFollowFrom, rankOfRule, violationsInReportOrder } from '../../../../checkers/core/violation-order.js';
-import { probeHitsOf } from '../../../../checkers/more/invariants/events.js';
+} from '../../../../checkers/base/obligation.js';
+import { mayFollowFrom, rankOfRule, violationsInReportOrder } from '../../../../checkers/base/violation-order.js';
+import { scenarioFaultsOf } from '../../../../checkers/evidence/faults/fault-impact.js';
+import { hasMessageBetweenNodes } from '../../../../checkers/evidence/faults/fault-touch.js';
+import { quoteMemberError } from '../../../../checkers/evidence/members/member-output.js';
+import { probeHitsOf } from '../../../../checkers/evidence/replicas/invariant-events.js';
 import { createNameLimiter } from '../../../../checkers/more/invariants/names.js';
+import type { RunVerdict } from '../../../../checkers/verdict/obligations/conclude.js';
+import { listActionCalls } from '../../../../checkers/verdict/obligations/faults.js';
+import { isAboutFaults, type MergedRuns, weighRun } from '../../../../checkers/verdict/obligations/many-runs.js';
+import { type MergedObligations, mergeObligations } from '../../../../checkers/verdict/obligations/merge.js';
 import type { History } from '../../../history/history.js';
 import { MAX_SEEDS_PER_FINDING } from '../../../run/determinism.js';
 import type { RunResult } from '../../../run/result.js';

@@ -1,6 +1,6 @@
-import { ruleOfFinding } from '../../../../checkers/core/finding-id.js';
-import { isDefect } from '../../../../checkers/core/obligations/obligation.js';
-import { isTooHard } from '../../../../checkers/core/verdict.js';
+import { ruleOfFinding } from '../../../../checkers/base/finding-id.js';
+import { isDefect } from '../../../../checkers/base/obligation.js';
+import { isTooHard } from '../../../../checkers/base/verdict.js';
 import type { CheckOverrides } from '../../../run/check-run.js';
 import { repeatIfDue, repeatThoroughly } from '../../../run/determinism.js';
 import type { Divergence } from '../../../run/divergence.js';

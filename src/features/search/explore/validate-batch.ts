@@ -1,9 +1,9 @@
-import { OBLIGATION_SCHEMA } from '../../../../checkers/core/obligations/merge.js';
+import { OBLIGATION_SCHEMA } from '../../../../checkers/verdict/obligations/merge.js';
 import { describeSchemaError } from '../../../history/io/schema-error.js';
 import { MAX_SEEDS_PER_FINDING } from '../../../run/determinism.js';
-import { closedRecord } from '../../../support/closed-record.js';
-import { pluralize } from '../../../support/pluralize.js';
-import { createAjv } from '../../../support/schema-fast-path.js';
+import { closedRecord } from '../../../support/data/closed-record.js';
+import { createAjv } from '../../../support/data/schema-fast-path.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import { SMALLER_SEED_STEP } from '../generate/smaller-runs.js';
 import { EMPTY_EXPLORATION_COVERAGE } from './coverage.js';
 import { formatSeedRange, type SeedRange } from './seed-range.js';

@@ -1,7 +1,7 @@
-import { memberEventsOf } from '../../../../checkers/analysis/member-events.js';
-import { clientOperationsOf, ENDED_OK } from '../../../../checkers/analysis/operations.js';
-import type { SearchSetup } from '../../../banks/system/system.js';
+import { clientOperationsOf, ENDED_OK } from '../../../../checkers/evidence/calls/operations.js';
+import { memberEventsOf } from '../../../../checkers/evidence/members/member-events.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import type { SearchSetup } from '../../../system/system.js';
 import { membersOf } from '../../clusters/members/section.js';
 import type { PilotObservation, PilotRuns } from '../explore/pilot-runs.js';
 import { scriptEachAlone } from '../scripts/lone-scripts.js';

@@ -1,9 +1,9 @@
-import type { SearchSetup, System } from '../../../banks/system/system.js';
 import type { SearchedSystem } from '../../../history/fault-kind-row.js';
 import { FAULT_KINDS, type FaultKind, listFaultKinds, listGeneratedKinds } from '../../../history/fault-kinds.js';
 import type { FaultModel } from '../../../history/header.js';
 import { traitsOf } from '../../../history/traits.js';
-import { ALL_NODES, BUSIEST, parseAllBut } from '../../../run/faults/dynamic-targets.js';
+import { ALL_NODES, BUSIEST, parseAllBut } from '../../../system/faults/dynamic-targets.js';
+import type { SearchSetup, System } from '../../../system/system.js';
 import { clusterOf } from '../../clusters/adapter/api/members.js';
 import { listSparedMembers } from '../../clusters/members/section.js';
 import { type FaultContext, type FaultEntry, type FaultPermissions, isNonEmpty, usesDisk } from './ingredient.js';

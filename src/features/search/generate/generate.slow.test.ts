@@ -1,11 +1,11 @@
-import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
+import { violatedRules } from '../../../../checkers/verdict/expected-verdict.js';
 import { SYSTEMS } from '../../../banks/registry.js';
-import type { System } from '../../../banks/system/system.js';
 import { SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
 import { checkInSimulation } from '../../../run/simulate-in-memory.js';
 import { conditionsOf } from '../../../scenario/conditions.js';
 import { parseScenario } from '../../../scenario/parse.js';
 import { formatScenarioYaml } from '../../../scenario/yaml/writer.js';
+import type { System } from '../../../system/system.js';
 import { tallyRun } from '../explore/tally.js';
 import type { ScenarioSpace } from './generate.js';
 import { drawRunBasis } from './generate.js';

@@ -1,10 +1,10 @@
-import type { SearchSetup } from '../../../banks/system/system.js';
 import { faultKindOfEntry } from '../../../history/fault-kinds.js';
 import { rolesOf } from '../../../history/groups.js';
 import { traitsOf } from '../../../history/traits.js';
 import { parseDuration } from '../../../hosts/node-api/duration.js';
-import { BUSIEST } from '../../../run/faults/dynamic-targets.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import { BUSIEST } from '../../../system/faults/dynamic-targets.js';
+import type { SearchSetup } from '../../../system/system.js';
 import { clusterOf } from '../../clusters/adapter/api/members.js';
 import { createDraws, toDuration } from './draws.js';
 import { CRASHES_IN_STALLS, describeLongStalls, EXCLUSIVE_OUTAGES } from './exclusive-outages.js';

@@ -1,9 +1,9 @@
-import type { SearchSetup } from '../../../banks/system/system.js';
 import { CHECKS_OF_ONE_CLIENT } from '../../../history/meaning.js';
 import { traitsOf } from '../../../history/traits.js';
 import { parseDuration } from '../../../hosts/node-api/duration.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { sum } from '../../../support/numbers.js';
+import type { SearchSetup } from '../../../system/system.js';
 import { type Draws, toDuration } from './draws.js';
 import type { FaultContext, FaultEntry, PeriodEntry } from './ingredient.js';
 import type { SystemProfile } from './profile.js';

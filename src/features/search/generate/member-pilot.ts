@@ -1,8 +1,8 @@
-import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
-import { isAnsweredByNode } from '../../../../checkers/analysis/node-answers.js';
-import { operationClassesOf } from '../../../../checkers/analysis/operation-classes.js';
-import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
-import { workloadStartTime } from '../../../../checkers/analysis/workload-start.js';
+import { isAnsweredByNode } from '../../../../checkers/evidence/availability/node-answers.js';
+import { operationClassesOf } from '../../../../checkers/evidence/calls/operation-classes.js';
+import { clientOperationsOf } from '../../../../checkers/evidence/calls/operations.js';
+import { rowsOfKind } from '../../../../checkers/evidence/events/event-index.js';
+import { workloadStartTime } from '../../../../checkers/evidence/events/workload-start.js';
 import type { History } from '../../../history/history.js';
 import { readTrafficRoutes } from '../../../history/traffic-events.js';
 import { LinkLimitError, NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';

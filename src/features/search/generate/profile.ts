@@ -1,7 +1,7 @@
-import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
-import { operationEffectsOf, UNANSWERED } from '../../../../checkers/analysis/operation-effects.js';
-import { clientOperationsOf, ENDED_OK } from '../../../../checkers/analysis/operations.js';
-import { clientRepliesOf } from '../../../../checkers/analysis/replies.js';
+import { operationEffectsOf, UNANSWERED } from '../../../../checkers/evidence/calls/operation-effects.js';
+import { clientOperationsOf, ENDED_OK } from '../../../../checkers/evidence/calls/operations.js';
+import { clientRepliesOf } from '../../../../checkers/evidence/calls/replies.js';
+import { rowsOfKind } from '../../../../checkers/evidence/events/event-index.js';
 import { NODE_KINDS } from '../../../history/event.js';
 import { holdersOf } from '../../../history/groups.js';
 import type { History } from '../../../history/history.js';

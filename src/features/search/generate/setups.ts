@@ -1,4 +1,3 @@
-import type { SearchSetup, System } from '../../../banks/system/system.js';
 import { REVISION } from '../../../history/revision.js';
 import { traitsOf } from '../../../history/traits.js';
 import { searchHostOf } from '../../../run/host-traits.js';
@@ -6,6 +5,7 @@ import { SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
 import { systemLocator } from '../../../run/open-system.js';
 import { parseScenario } from '../../../scenario/parse.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import type { SearchSetup, System } from '../../../system/system.js';
 import { type FaultChoice, stateFaultChoice } from './fault-model.js';
 
 type Fields = Readonly<Record<string, unknown>>;

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
+import { violatedRules } from '../../../../checkers/verdict/expected-verdict.js';
 import { SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
 import { openSystemFile } from '../../../run/open-system.js';
 import { checkInSimulation } from '../../../run/simulate-in-memory.js';

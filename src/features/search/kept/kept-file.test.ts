@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { inTempDir } from '../../../../test/campaigns/temp-dir.js';
 import { SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
 import { parseScenario } from '../../../scenario/parse.js';
-import { addCommandSecrets, resetSecrets } from '../../../support/redact.js';
+import { addCommandSecrets, resetSecrets } from '../../../support/secrets/redact.js';
 import { openKeptFailures, writeKeptFailure } from './kept-file.js';
 
 afterEach(resetSecrets);

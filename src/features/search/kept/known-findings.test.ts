@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
-import { digestFinding } from '../../../../checkers/core/finding-digest.js';
-import { formatFindingId } from '../../../../checkers/core/finding-id.js';
+import { digestFinding } from '../../../../checkers/base/finding-digest.js';
+import { formatFindingId } from '../../../../checkers/base/finding-id.js';
 import { nameCrash } from '../../../../checkers/more/protocol/crash-name.js';
-import { addSecretVariables, maskSecrets, resetSecrets } from '../../../support/redact.js';
+import { addSecretVariables, maskSecrets, resetSecrets } from '../../../support/secrets/redact.js';
 import { createSeedTally, type SeedTally } from '../explore/tally.js';
 import { chooseSignatures, digestKeptFailure, isKeptFinding, setAsideKnown } from './known-findings.js';
 

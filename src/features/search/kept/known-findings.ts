@@ -1,6 +1,6 @@
-import { digestFinding } from '../../../../checkers/core/finding-digest.js';
-import { isDeath, parseFindingId, selectsFinding } from '../../../../checkers/core/finding-id.js';
-import { mayFollowFrom } from '../../../../checkers/core/violation-order.js';
+import { digestFinding } from '../../../../checkers/base/finding-digest.js';
+import { isDeath, parseFindingId, selectsFinding } from '../../../../checkers/base/finding-id.js';
+import { mayFollowFrom } from '../../../../checkers/base/violation-order.js';
 import { haveSameException } from '../../../../checkers/more/protocol/crash-name.js';
 import { createSeedTally, type SeedTally } from '../explore/tally.js';
 

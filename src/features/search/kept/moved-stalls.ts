@@ -1,4 +1,4 @@
-import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
+import { clientOperationsOf } from '../../../../checkers/evidence/calls/operations.js';
 import { readStallEvents, type StallEvent } from '../../../history/stall-events.js';
 import { EVERY_PLACE, type ListedStall } from '../../../hosts/node-api/stalls.js';
 import type { Scenario } from '../../../scenario/scenario.js';

@@ -1,21 +1,21 @@
 import { rmSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { directFaultLookupOf } from '../../../../checkers/analysis/fault-lookup.js';
-import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
-import { isDeath } from '../../../../checkers/core/finding-id.js';
-import { concludeObligations } from '../../../../checkers/core/obligations/conclude.js';
+import { isDeath } from '../../../../checkers/base/finding-id.js';
+import { decide, isBlocking, type Obligation, obligate } from '../../../../checkers/base/obligation.js';
+import { clientOperationsOf } from '../../../../checkers/evidence/calls/operations.js';
+import { directFaultLookupOf } from '../../../../checkers/evidence/faults/fault-lookup.js';
+import { concludeObligations } from '../../../../checkers/verdict/obligations/conclude.js';
 import {
   decideRuns,
   excuseByOtherRuns,
   type ManyRunsResult,
   mergeRuns,
-} from '../../../../checkers/core/obligations/many-runs.js';
-import { decide, isBlocking, type Obligation, obligate } from '../../../../checkers/core/obligations/obligation.js';
+} from '../../../../checkers/verdict/obligations/many-runs.js';
 import type { RunResult } from '../../../run/result.js';
 import { runScenario } from '../../../run/run.js';
 import type { ScenarioRunOptions } from '../../../run/run-options.js';
 import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import { hasStallableNodes } from '../../simulators/stalls/plan.js';
 import { listedStallsOf, listUnreachedStalls } from '../../simulators/stalls/section.js';
 import { listPassedPlaces, planStallSchedules } from './moved-stalls.js';

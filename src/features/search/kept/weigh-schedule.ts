@@ -1,7 +1,7 @@
-import { directFaultLookupOf } from '../../../../checkers/analysis/fault-lookup.js';
-import { clientOperationsOf, ENDED_OK } from '../../../../checkers/analysis/operations.js';
-import { isAboutFaults, type WeighedRun, weighRun } from '../../../../checkers/core/obligations/many-runs.js';
-import { isBlocking, type Obligation } from '../../../../checkers/core/obligations/obligation.js';
+import { isBlocking, type Obligation } from '../../../../checkers/base/obligation.js';
+import { clientOperationsOf, ENDED_OK } from '../../../../checkers/evidence/calls/operations.js';
+import { directFaultLookupOf } from '../../../../checkers/evidence/faults/fault-lookup.js';
+import { isAboutFaults, type WeighedRun, weighRun } from '../../../../checkers/verdict/obligations/many-runs.js';
 import type { History } from '../../../history/history.js';
 import type { RunResult } from '../../../run/result.js';
 

@@ -9,7 +9,7 @@ import { parseDuration } from '../../../hosts/node-api/duration.js';
 import { formatTimestamp } from '../../../report/format.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { withActivity } from '../../../support/activity.js';
-import { joinWithAnd } from '../../../support/format-text.js';
+import { joinWithAnd } from '../../../support/text/format-text.js';
 import type { Inspection } from '../../clusters/adapter/api/inspection.js';
 import { TemplateError } from '../../clusters/adapter/api/member-template.js';
 import { planMembers } from '../../clusters/members/cluster-layout.js';

@@ -1,7 +1,7 @@
 /** Takes the state that the nodes of a failure offer. The run is repeated for that, so that no other run pays, and no verdict can change. */
 
-import { lastRepliesOf } from '../../../../checkers/analysis/replies.js';
-import { violationsInReportOrder } from '../../../../checkers/core/violation-order.js';
+import { violationsInReportOrder } from '../../../../checkers/base/violation-order.js';
+import { lastRepliesOf } from '../../../../checkers/evidence/calls/replies.js';
 import type { RunExplainer } from '../../../app/run/run-report.js';
 import type { History } from '../../../history/history.js';
 import { parseExactJson } from '../../../history/json/exact-json.js';

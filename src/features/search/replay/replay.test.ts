@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import { mutexLedger } from '../../../banks/mutex-ledger/system.js';
-import type { System } from '../../../banks/system/system.js';
 import { parseHistory } from '../../../history/io/read.js';
 import { memorySink } from '../../../history/io/recorder/sinks.js';
 import type { NodeProgram } from '../../../hosts/node-api/program.js';
@@ -9,6 +8,7 @@ import { simulate } from '../../../run/simulate.js';
 import { builtInProgram } from '../../../run/user-programs.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
+import type { System } from '../../../system/system.js';
 import { replayRecordedRun } from './replay.js';
 import { replayNodes } from './replay-nodes.js';
 

@@ -1,4 +1,3 @@
-import type { System } from '../../../banks/system/system.js';
 import { splitHistoryLines, withoutReleaseDetails } from '../../../history/comparable-lines.js';
 import type { History } from '../../../history/history.js';
 import { memorySink } from '../../../history/io/recorder/sinks.js';
@@ -7,6 +6,7 @@ import { parseRecordedScenario } from '../../../run/open-scenario.js';
 import { simulate } from '../../../run/simulate.js';
 import { builtInProgram } from '../../../run/user-programs.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import type { System } from '../../../system/system.js';
 import { type ReplayDifference, replayNodes } from './replay-nodes.js';
 
 export interface ReplayResult {

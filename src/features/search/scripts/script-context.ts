@@ -1,5 +1,5 @@
-import type { SearchSetup } from '../../../banks/system/system.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import type { SearchSetup } from '../../../system/system.js';
 
 /** How a script reaches the state in which an update does its work. For `cancel`, that may be `{after: ['book']}`. */
 export interface Preparation {

@@ -2,11 +2,11 @@ import { USER_ARGUMENT, userOfArguments } from '../../../history/event.js';
 import { holdersOf } from '../../../history/groups.js';
 import { sourceOfReference } from '../../../history/references.js';
 import { keyedRandom } from '../../../hosts/node-api/random.js';
-import { nodesServing } from '../../../run/clients/operation.js';
-import { createRunPlacement } from '../../../run/clients/placement.js';
 import { createSharedDraw } from '../../../run/drivers/requests.js';
 import { createRunHeader } from '../../../run/header.js';
 import { addIfAbsent } from '../../../support/collections.js';
+import { nodesServing } from '../../../system/clients/operation.js';
+import { createRunPlacement } from '../../../system/clients/placement.js';
 import type { ScriptContext } from './script-context.js';
 
 /**

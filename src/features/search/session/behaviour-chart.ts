@@ -1,7 +1,7 @@
 import { createLinearScale } from '../../../report/html/chart-scale.js';
 import { renderTimeChart } from '../../../report/html/time-chart.js';
 import { firstAbove } from '../../../support/numbers.js';
-import { formatThousands } from '../../../support/pluralize.js';
+import { formatThousands } from '../../../support/text/pluralize.js';
 
 /** The progress of a search. Seeds are given by their position among those that ran, counting from 0. */
 export interface BehaviourProgress {

@@ -1,9 +1,9 @@
-import { memberEventsOf } from '../../../../checkers/analysis/member-events.js';
 import { formatWait } from '../../../../checkers/diagnosis/gave-up.js';
+import { memberEventsOf } from '../../../../checkers/evidence/members/member-events.js';
 import { nodeLogsOfRun } from '../../../app/reports/node-logs.js';
 import { cleanLogLine, LOG_ROUNDING_NS } from '../../../report/node-log.js';
 import { groupByKey } from '../../../support/collections.js';
-import { truncateText } from '../../../support/format-text.js';
+import { truncateText } from '../../../support/text/format-text.js';
 import { listPrintPatterns, type PrintsSection } from '../../clusters/adapter/api/prints.js';
 import { createPrintMatcher } from '../../clusters/terminal/print-matcher.js';
 import { createLineSplitter } from '../../clusters/terminal/terminal-lines.js';

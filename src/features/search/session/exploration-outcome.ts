@@ -1,4 +1,4 @@
-import type { Obligation } from '../../../../checkers/core/obligations/obligation.js';
+import type { Obligation } from '../../../../checkers/base/obligation.js';
 import { EXIT, EXIT_BY_SEARCH_OUTCOME } from '../../../app/exit-code.js';
 import { describeEarlyStop } from '../../../app/run/early-stop-text.js';
 import { locateObligations } from '../../../scenario/source-lines.js';

@@ -1,4 +1,4 @@
-import { parseFindingId, ruleOfFinding, selectsFinding } from '../../../../checkers/core/finding-id.js';
+import { parseFindingId, ruleOfFinding, selectsFinding } from '../../../../checkers/base/finding-id.js';
 import { type AppContext, withSignal } from '../../../app/context.js';
 import { EXIT } from '../../../app/exit-code.js';
 import { flagOfOption } from '../../../app/options/option-table.js';
@@ -12,7 +12,7 @@ import type { Report } from '../../../report/report.js';
 import { isSimulatedByDefault } from '../../../run/host-traits.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { isAutomaticSimulator } from '../../../scenario/simulator-choice.js';
-import { didYouMean } from '../../../support/did-you-mean.js';
+import { didYouMean } from '../../../support/text/did-you-mean.js';
 import { whyNativeLinkUnavailable } from '../../simulators/native/build.js';
 import type { Exploration, ExploreOptions } from '../explore/exploration.js';
 import { scenarioOfSeed } from '../explore/scenario-source.js';

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
-import { findingIdOf, ruleOfFinding } from '../../../../checkers/core/finding-id.js';
-import { quoteMemberError } from '../../../../checkers/core/member-output.js';
+import { findingIdOf, ruleOfFinding } from '../../../../checkers/base/finding-id.js';
+import { quoteMemberError } from '../../../../checkers/evidence/members/member-output.js';
 import { asPathArgument } from '../../../app/options/command-line.js';
 import { describeHostChoice } from '../../../app/run/host-choice.js';
 import { traitsOf } from '../../../history/traits.js';
@@ -20,9 +20,9 @@ import { type TextLayout, wrapOnTerminal } from '../../../report/terminal/layout
 import { formatLabeledLine } from '../../../report/terminal/terminal-report.js';
 import { firstViolationPerRule } from '../../../report/violations.js';
 import { hasUserPrograms } from '../../../run/user-programs.js';
-import { joinWithAnd } from '../../../support/format-text.js';
-import { splitMessageLines } from '../../../support/plain-text.js';
-import { formatThousands, pluralize } from '../../../support/pluralize.js';
+import { joinWithAnd } from '../../../support/text/format-text.js';
+import { splitMessageLines } from '../../../support/text/plain-text.js';
+import { formatThousands, pluralize } from '../../../support/text/pluralize.js';
 import { listViolatedRules, type SeedFinding } from '../explore/tally.js';
 import { formatStateCommand, replayArgumentsOf } from '../replay/state-command.js';
 import {

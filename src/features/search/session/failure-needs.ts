@@ -1,6 +1,6 @@
 import { FAULT_KINDS } from '../../../history/fault-kinds.js';
-import { createCpuBudget } from '../../../support/hang-detector.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { createCpuBudget } from '../../../support/processes/hang-detector.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import { type ScenarioSource, scenarioOfSeed } from '../explore/scenario-source.js';
 import { formatSeedRange } from '../explore/seed-range.js';
 import { withoutHungSeed } from '../explore/try-seeds.js';

@@ -1,4 +1,4 @@
-import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
+import { violatedRules } from '../../../../checkers/verdict/expected-verdict.js';
 import { SYSTEMS } from '../../../banks/registry.js';
 import { FAULT_KINDS, findFaultKind, listGeneratedKinds } from '../../../history/fault-kinds.js';
 import { openScenario } from '../../../run/open-scenario.js';

@@ -1,6 +1,5 @@
 import type { RunRequest } from '../../../app/options/run-request.js';
 import { UsageError, unknownValueError } from '../../../app/usage-error.js';
-import type { System } from '../../../banks/system/system.js';
 import { FAULT_HOST_NAMES } from '../../../history/fault-kind-row.js';
 import {
   FAULT_KINDS,
@@ -10,9 +9,10 @@ import {
   listGeneratedKinds,
 } from '../../../history/fault-kinds.js';
 import { traitsOf } from '../../../history/traits.js';
-import { whyNoHostHas } from '../../../run/faults/host-support.js';
 import { searchHostOf } from '../../../run/host-traits.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import { whyNoHostHas } from '../../../system/faults/host-support.js';
+import type { System } from '../../../system/system.js';
 import { type AdapterFeatures, whyAdapterLacks } from '../../clusters/adapter/api/adapter-protocol.js';
 import { listFailoverGroups } from '../../clusters/adapter/api/failover.js';
 import { whyNoUpgrade } from '../../clusters/adapter/api/upgrade.js';

@@ -6,7 +6,7 @@ import { searchHostOf } from '../../../run/host-traits.js';
 import type { RunResult } from '../../../run/result.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import { checkInterruptibly } from '../explore/check-interruptibly.js';
 import { scenarioOfSeed } from '../explore/scenario-source.js';
 import { withoutHungSeed } from '../explore/try-seeds.js';

@@ -1,4 +1,4 @@
-import { warnMisspelledExport } from '../../../../checkers/core/member-output.js';
+import { warnMisspelledExport } from '../../../../checkers/evidence/members/member-output.js';
 import type { AppContext } from '../../../app/context.js';
 import { type RunRequest, runRequirementsOf } from '../../../app/options/run-request.js';
 import type { HostChoice } from '../../../app/run/host-choice.js';

@@ -1,6 +1,6 @@
-import { ruleOfFinding } from '../../../../checkers/core/finding-id.js';
-import { withInvariantsCheck } from '../../../../checkers/core/run-checkers.js';
+import { ruleOfFinding } from '../../../../checkers/base/finding-id.js';
 import { CHECKERS } from '../../../../checkers/registry.js';
+import { withInvariantsCheck } from '../../../../checkers/verdict/run-checkers.js';
 import type { AppContext } from '../../../app/context.js';
 import type { RunRequest } from '../../../app/options/run-request.js';
 import { ensureDirectoryWritable } from '../../../app/reports/output-paths.js';

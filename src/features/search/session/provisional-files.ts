@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { basename } from 'node:path';
-import { selectsFinding } from '../../../../checkers/core/finding-id.js';
+import { selectsFinding } from '../../../../checkers/base/finding-id.js';
 import type { RunRequest } from '../../../app/options/run-request.js';
 import { userErrorMessage } from '../../../app/user-errors.js';
 import type { RunResult } from '../../../run/result.js';

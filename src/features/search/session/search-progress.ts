@@ -1,5 +1,5 @@
 import { groupByKey } from '../../../support/collections.js';
-import { formatThousands, pluralize } from '../../../support/pluralize.js';
+import { formatThousands, pluralize } from '../../../support/text/pluralize.js';
 import { type BehaviourGrowth, measureBehaviourGrowth } from '../explore/behaviours.js';
 import type { Exploration } from '../explore/exploration.js';
 import type { ScenarioSource } from '../explore/scenario-source.js';

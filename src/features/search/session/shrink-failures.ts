@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
-import { ruleOfFinding } from '../../../../checkers/core/finding-id.js';
-import { withInvariantsCheck } from '../../../../checkers/core/run-checkers.js';
+import { ruleOfFinding } from '../../../../checkers/base/finding-id.js';
+import { withInvariantsCheck } from '../../../../checkers/verdict/run-checkers.js';
 import type { AppContext } from '../../../app/context.js';
 import { parseTimeoutFlag } from '../../../app/options/numbers.js';
 import { DEFAULT_SHRINK_TIMEOUTS } from '../../../app/options/option-table.js';

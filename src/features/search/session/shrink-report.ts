@@ -1,4 +1,4 @@
-import { parseFindingId, ruleOfFinding } from '../../../../checkers/core/finding-id.js';
+import { parseFindingId, ruleOfFinding } from '../../../../checkers/base/finding-id.js';
 import { asPathArgument, formatCommandLine } from '../../../app/options/command-line.js';
 import { optionSpecOf, PROGRAM_OPTIONS, VERDICT_OPTIONS } from '../../../app/options/option-table.js';
 import type { OptionFlags } from '../../../app/options/run-request.js';
@@ -9,7 +9,7 @@ import { formatNodeStates } from '../../../report/node-states.js';
 import { formatFailureScreen } from '../../../report/terminal/failure-screen.js';
 import { type TextLayout, wrapText } from '../../../report/terminal/layout.js';
 import { formatScenarioYaml } from '../../../scenario/yaml/writer.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import { hasNativeNodes } from '../../simulators/native/native-nodes.js';
 import type { ShrunkFile } from '../shrink/scenario-file.js';
 import { explainShrunkScenario, formatShrunkCause, nodeStatesOfShrunk } from './shrunk-cause.js';

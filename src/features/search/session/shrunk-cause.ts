@@ -1,6 +1,6 @@
-import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
-import { findingIdOf, selectsFinding } from '../../../../checkers/core/finding-id.js';
-import type { Verdict } from '../../../../checkers/core/verdict.js';
+import { findingIdOf, selectsFinding } from '../../../../checkers/base/finding-id.js';
+import type { Verdict } from '../../../../checkers/base/verdict.js';
+import { rowsOfKind } from '../../../../checkers/evidence/events/event-index.js';
 import { nodeLogsOfRun, trafficOfRun } from '../../../app/reports/node-logs.js';
 import type { History } from '../../../history/history.js';
 import { type DepartingEvent, type Departure, findDeparture } from '../../../report/explanation/departure.js';
@@ -13,8 +13,8 @@ import { formatExplanationSteps } from '../../../report/terminal/explanation-ste
 import { type TextLayout, wrapText } from '../../../report/terminal/layout.js';
 import { firstViolationPerRule } from '../../../report/violations.js';
 import { formatFlow } from '../../../scenario/yaml/writer.js';
-import { joinWithAnd, truncateText } from '../../../support/format-text.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { joinWithAnd, truncateText } from '../../../support/text/format-text.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import { takeNodeStates } from '../replay/node-states.js';
 import { findUnfiredFaults, type RemovalTrial, type ScenarioPart } from '../shrink/necessity.js';
 import type { ShrunkScenario } from '../shrink/shrink.js';

@@ -1,5 +1,5 @@
-import { selectsFinding } from '../../../../checkers/core/finding-id.js';
-import type { Violation } from '../../../../checkers/core/verdict.js';
+import { selectsFinding } from '../../../../checkers/base/finding-id.js';
+import type { Violation } from '../../../../checkers/base/verdict.js';
 import type { History } from '../../../history/history.js';
 import { parseHistory } from '../../../history/io/read.js';
 import { hasRules } from '../../../run/open-system.js';

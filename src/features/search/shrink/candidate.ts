@@ -1,4 +1,3 @@
-import type { System } from '../../../banks/system/system.js';
 import { RAW_BODY_FIELD } from '../../../history/raw-requests.js';
 import { REVISION } from '../../../history/revision.js';
 import { traitsOf } from '../../../history/traits.js';
@@ -10,7 +9,8 @@ import { parseScenario } from '../../../scenario/parse.js';
 import { isPeer, type NodeRun, type PlannedNode, type Scenario } from '../../../scenario/scenario.js';
 import { ScenarioError } from '../../../scenario/scenario-error.js';
 import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
-import { redactUrls } from '../../../support/redact.js';
+import { redactUrls } from '../../../support/secrets/redact.js';
+import type { System } from '../../../system/system.js';
 
 /** A failing scenario during shrinking. Every operation is explicit, so that parts can be removed one at a time. */
 export interface ShrinkCandidate {

@@ -1,5 +1,5 @@
-import type { System } from '../../../banks/system/system.js';
-import { findMigrationOperation } from '../../../run/clients/migration.js';
+import { findMigrationOperation } from '../../../system/clients/migration.js';
+import type { System } from '../../../system/system.js';
 import type { PlannedOperation, ShrinkCandidate } from './candidate.js';
 import type { CandidateTester } from './candidate-tester.js';
 import { withSources } from './sources.js';

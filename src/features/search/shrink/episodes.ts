@@ -1,10 +1,10 @@
-import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
-import { workloadStartTime } from '../../../../checkers/analysis/workload-start.js';
+import { rowsOfKind } from '../../../../checkers/evidence/events/event-index.js';
+import { workloadStartTime } from '../../../../checkers/evidence/events/workload-start.js';
 import { awaitsService } from '../../../history/event.js';
 import type { History } from '../../../history/history.js';
 import { formatScenarioDuration, parseDuration } from '../../../hosts/node-api/duration.js';
-import type { Episode } from '../../../run/faults/fault.js';
 import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
+import type { Episode } from '../../../system/faults/fault.js';
 
 /** Returns the episodes that began. `start` is in ns from the start of the workload. */
 export function readEpisodes(log: History): (Episode & { start: number })[] {

@@ -3,16 +3,16 @@
  * time for dozens of guesses, but not for a blind search.
  */
 
-import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
-import { runMilestonesOf } from '../../../../checkers/analysis/incarnations.js';
-import { workloadStartTime } from '../../../../checkers/analysis/workload-start.js';
+import { rowsOfKind } from '../../../../checkers/evidence/events/event-index.js';
+import { runMilestonesOf } from '../../../../checkers/evidence/events/incarnations.js';
+import { workloadStartTime } from '../../../../checkers/evidence/events/workload-start.js';
 import { faultKindOfEntry } from '../../../history/fault-kinds.js';
 import type { SystemSpec } from '../../../history/header.js';
 import type { History } from '../../../history/history.js';
 import { isUpdateIn } from '../../../history/updates.js';
 import { parseDuration } from '../../../hosts/node-api/duration.js';
-import { replaceAliases } from '../../../run/faults/aliases.js';
 import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
+import { replaceAliases } from '../../../system/faults/aliases.js';
 import type { PlannedOperation, ShrinkCandidate } from './candidate.js';
 import type { FailingRun } from './candidate-tester.js';
 import { readEpisodes } from './episodes.js';

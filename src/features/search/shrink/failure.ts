@@ -1,5 +1,5 @@
-import type { TimeBudget } from '../../../../checkers/core/checker.js';
-import { weighRun } from '../../../../checkers/core/obligations/many-runs.js';
+import type { TimeBudget } from '../../../../checkers/base/checker.js';
+import { weighRun } from '../../../../checkers/verdict/obligations/many-runs.js';
 import { parseHistory } from '../../../history/io/read.js';
 import { checkRun } from '../../../run/check-run.js';
 import type { RunResult } from '../../../run/result.js';

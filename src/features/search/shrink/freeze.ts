@@ -1,14 +1,14 @@
-import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
-import { workloadStartTime } from '../../../../checkers/analysis/workload-start.js';
-import { scenarioFieldsOf } from '../../../../checkers/core/obligations/run-facts.js';
+import { rowsOfKind } from '../../../../checkers/evidence/events/event-index.js';
+import { workloadStartTime } from '../../../../checkers/evidence/events/workload-start.js';
+import { scenarioFieldsOf } from '../../../../checkers/verdict/obligations/run-facts.js';
 import { harnessOf } from '../../../history/event.js';
 import { isFaultGenerator } from '../../../history/fault-kinds.js';
 import type { History } from '../../../history/history.js';
 import { withCheckFields } from '../../../history/meaning-view.js';
 import { formatScenarioDuration, parseDuration } from '../../../hosts/node-api/duration.js';
-import { FAULTS } from '../../../run/faults/registry.js';
 import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { groupByKey } from '../../../support/collections.js';
+import { FAULTS } from '../../../system/faults/registry.js';
 import type { PlannedOperation } from './candidate.js';
 import { readOperationLinks } from './sources.js';
 import { type ActiveFault, readFaultPeriods } from './timeline.js';

@@ -1,5 +1,5 @@
-import { runMilestonesOf } from '../../../../checkers/analysis/incarnations.js';
-import { workloadStartTime } from '../../../../checkers/analysis/workload-start.js';
+import { runMilestonesOf } from '../../../../checkers/evidence/events/incarnations.js';
+import { workloadStartTime } from '../../../../checkers/evidence/events/workload-start.js';
 import type { ShrinkCandidate } from './candidate.js';
 import type { FailingRun } from './candidate-tester.js';
 import { cutRun, type FailureEvidence, tailUntil } from './evidence-cuts.js';

@@ -1,5 +1,5 @@
-import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
-import { workloadStartTime } from '../../../../checkers/analysis/workload-start.js';
+import { rowsOfKind } from '../../../../checkers/evidence/events/event-index.js';
+import { workloadStartTime } from '../../../../checkers/evidence/events/workload-start.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { History } from '../../../history/history.js';
 import { type LostReply, readLostReply } from '../../../history/lost-replies.js';

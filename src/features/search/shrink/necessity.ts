@@ -1,7 +1,7 @@
-import type { TimeBudget } from '../../../../checkers/core/checker.js';
-import { faultInstancesOf } from '../../../../checkers/core/exercise/faults.js';
-import { listFindingIds, selectsFinding } from '../../../../checkers/core/finding-id.js';
-import { weighRun } from '../../../../checkers/core/obligations/many-runs.js';
+import type { TimeBudget } from '../../../../checkers/base/checker.js';
+import { listFindingIds, selectsFinding } from '../../../../checkers/base/finding-id.js';
+import { faultInstancesOf } from '../../../../checkers/evidence/faults/fault-impact.js';
+import { weighRun } from '../../../../checkers/verdict/obligations/many-runs.js';
 import type { History } from '../../../history/history.js';
 import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
 import { EventLimitError } from '../../../run/simulate-in-memory.js';

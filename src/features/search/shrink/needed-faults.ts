@@ -1,9 +1,9 @@
 import type { FaultKind } from '../../../history/fault-kinds.js';
-import type { PlannedFault } from '../../../run/faults/fault.js';
 import { conditionsOf, faultModelOf } from '../../../scenario/conditions.js';
 import { withSeed } from '../../../scenario/overrides.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { getOrCreate } from '../../../support/collections.js';
+import type { PlannedFault } from '../../../system/faults/fault.js';
 import { runTrial, type TrialLimits } from './necessity.js';
 
 /** A kind of fault without which a failing scenario passes on its own seed, and does not fail on a few others. */

@@ -1,11 +1,11 @@
-import { isRequestPattern } from '../../../../checkers/analysis/futile-faults.js';
-import { workloadStartTime } from '../../../../checkers/analysis/workload-start.js';
+import { workloadStartTime } from '../../../../checkers/evidence/events/workload-start.js';
+import { isRequestPattern } from '../../../../checkers/evidence/faults/futile-faults.js';
 import { faultKindOfEntry } from '../../../history/fault-kinds.js';
 import type { History } from '../../../history/history.js';
 import { formatScenarioDuration, parseDuration } from '../../../hosts/node-api/duration.js';
-import { streamOfActivation } from '../../../run/faults/fault.js';
-import { FAULTS } from '../../../run/faults/registry.js';
 import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
+import { streamOfActivation } from '../../../system/faults/fault.js';
+import { FAULTS } from '../../../system/faults/registry.js';
 import { readFaultPeriods, type TimedFault } from './timeline.js';
 
 /** The options of a fault that name its targets. */

@@ -1,4 +1,4 @@
-import { runMilestonesOf } from '../../../../checkers/analysis/incarnations.js';
+import { runMilestonesOf } from '../../../../checkers/evidence/events/incarnations.js';
 import { formatScenarioDuration } from '../../../hosts/node-api/duration.js';
 import { hasUserPrograms } from '../../../run/user-programs.js';
 import type { Scenario } from '../../../scenario/scenario.js';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
+import { violatedRules } from '../../../../checkers/verdict/expected-verdict.js';
 import { inTempDir } from '../../../../test/campaigns/temp-dir.js';
 import { SYSTEMS } from '../../../banks/registry.js';
 import { formatScenarioDuration } from '../../../hosts/node-api/duration.js';

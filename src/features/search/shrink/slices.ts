@@ -1,5 +1,5 @@
 import { integerIn } from '../../../hosts/node-api/random.js';
-import { FAULTS } from '../../../run/faults/registry.js';
+import { FAULTS } from '../../../system/faults/registry.js';
 import { type FailureTimeline, removeInterval, type TimedFault } from './timeline.js';
 
 /** Returns the next number in [0, 1). */

@@ -1,10 +1,10 @@
-import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
-import { clientOperationsOf, ENDED_OK } from '../../../../checkers/analysis/operations.js';
+import { clientOperationsOf, ENDED_OK } from '../../../../checkers/evidence/calls/operations.js';
+import { rowsOfKind } from '../../../../checkers/evidence/events/event-index.js';
 import { GIVEN_CLIENT } from '../../../history/event.js';
 import type { History } from '../../../history/history.js';
 import { type ReferenceEvent, replaceReferences, withReferenceSource } from '../../../history/references.js';
 import { firstAbove } from '../../../support/numbers.js';
-import { slugify } from '../../../support/slug.js';
+import { slugify } from '../../../support/text/slug.js';
 import type { PlannedOperation } from './candidate.js';
 
 /**

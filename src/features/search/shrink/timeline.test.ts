@@ -1,4 +1,4 @@
-import type { Violation } from '../../../../checkers/core/verdict.js';
+import type { Violation } from '../../../../checkers/base/verdict.js';
 import { SYSTEMS } from '../../../banks/registry.js';
 import type { EventSourceName } from '../../../history/event.js';
 import { checkInSimulation } from '../../../run/simulate-in-memory.js';

@@ -1,7 +1,12 @@
-import { runMilestonesOf } from '../../../../checkers/analysis/incarnations.js';
-import { clientOperationsOf, ENDED_FAIL, ENDED_OK, listClientTurns } from '../../../../checkers/analysis/operations.js';
-import { workloadStartTime } from '../../../../checkers/analysis/workload-start.js';
-import { faultInstancesOf } from '../../../../checkers/core/exercise/faults.js';
+import {
+  clientOperationsOf,
+  ENDED_FAIL,
+  ENDED_OK,
+  listClientTurns,
+} from '../../../../checkers/evidence/calls/operations.js';
+import { runMilestonesOf } from '../../../../checkers/evidence/events/incarnations.js';
+import { workloadStartTime } from '../../../../checkers/evidence/events/workload-start.js';
+import { faultInstancesOf } from '../../../../checkers/evidence/faults/fault-impact.js';
 import type { History } from '../../../history/history.js';
 import { formatScenarioDuration, parseDuration } from '../../../hosts/node-api/duration.js';
 import type { ScenarioFields } from '../../../scenario/yaml/writer.js';

@@ -1,12 +1,12 @@
 /** Chooses the failure that `conform` shrinks. */
 
-import { findingIdOf, listFindingIds } from '../../../../checkers/core/finding-id.js';
-import { violationsInReportOrder } from '../../../../checkers/core/violation-order.js';
+import { findingIdOf, listFindingIds } from '../../../../checkers/base/finding-id.js';
+import { violationsInReportOrder } from '../../../../checkers/base/violation-order.js';
+import type { ConformanceRun } from '../../../app/run/conformance-run.js';
 import { withReportedSimulator } from '../../../app/run/launcher-fallback.js';
 import type { TestedSuite } from '../../../conform/conclude-suite.js';
 import { failsConformance } from '../../../conform/conclusion.js';
 import type { PlannedSuite } from '../../../conform/plan-suite.js';
-import type { ConformanceRun } from '../../../conform/report/conformance-run.js';
 import type { ExcuseTest } from '../../../report/ci/junit.js';
 import { withSeed } from '../../../scenario/overrides.js';
 import { isDrivenBySection } from '../../../scenario/section.js';

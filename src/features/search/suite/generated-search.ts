@@ -12,7 +12,7 @@ import type { History } from '../../../history/history.js';
 import type { Report } from '../../../report/report.js';
 import { isSimulatedByDefault } from '../../../run/host-traits.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import { scenarioOfSeed } from '../explore/scenario-source.js';
 import { listViolatedRules } from '../explore/tally.js';
 import type { ExploreReport } from '../session/explore-report.js';

@@ -1,11 +1,11 @@
 /** Describes a generated search in the terms in which `conform` concludes. */
 
-import { type Obligation, obligate } from '../../../../checkers/core/obligations/obligation.js';
+import { type Obligation, obligate } from '../../../../checkers/base/obligation.js';
 import { EXIT } from '../../../app/exit-code.js';
 import type { SuiteSearch } from '../../../conform/suite-search.js';
 import { escapeTerminal } from '../../../report/escape.js';
 import { type TextLayout, wrapText } from '../../../report/terminal/layout.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import type { ExplorationOutcome } from '../explore/search-obligations.js';
 import { type ExploreReport, formatExploreReport } from '../session/explore-report.js';
 import type { CompletedSearch, ConformanceSearch } from './generated-search.js';

@@ -1,6 +1,6 @@
-import { faultImpactOf } from '../../../../checkers/core/exercise/faults.js';
-import { findingIdOf, listFindingIds, selectsFinding } from '../../../../checkers/core/finding-id.js';
-import type { Verdict, Violation } from '../../../../checkers/core/verdict.js';
+import { findingIdOf, listFindingIds, selectsFinding } from '../../../../checkers/base/finding-id.js';
+import type { Verdict, Violation } from '../../../../checkers/base/verdict.js';
+import { faultImpactOf } from '../../../../checkers/evidence/faults/fault-impact.js';
 import type { History } from '../../../history/history.js';
 import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
 import type { CheckOverrides } from '../../../run/check-run.js';

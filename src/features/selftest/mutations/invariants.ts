@@ -1,4 +1,4 @@
-import { type InvariantKind, invariantRowsOf } from '../../../../checkers/more/invariants/events.js';
+import { type InvariantKind, invariantRowsOf } from '../../../../checkers/evidence/replicas/invariant-events.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import { groupByKey } from '../../../support/collections.js';
 import type { BodyFields, EditableEvent } from '../editable-event.js';

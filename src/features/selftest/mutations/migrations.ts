@@ -1,11 +1,11 @@
-import { finalReadsOf } from '../../../../checkers/analysis/final-reads.js';
-import { isAlive, lastRestoresOf } from '../../../../checkers/analysis/incarnations.js';
-import { ownershipTimelineOf } from '../../../../checkers/analysis/ownership.js';
+import { isAlive, lastRestoresOf } from '../../../../checkers/evidence/events/incarnations.js';
 import {
   type MigrationEvent,
   type ObservedMigration,
   observedMigrationsOf,
-} from '../../../../checkers/more/resharding/migrations.js';
+} from '../../../../checkers/evidence/protocols/migrations.js';
+import { finalReadsOf } from '../../../../checkers/evidence/replicas/final-reads.js';
+import { ownershipTimelineOf } from '../../../../checkers/evidence/replicas/ownership.js';
 import { ERROR_CODES } from '../../../history/error-codes.js';
 import type { BodyFields } from '../editable-event.js';
 import type { HistoryEditor } from '../history-editor.js';

@@ -1,6 +1,6 @@
-import { migrationRequestsOf } from '../../../../checkers/analysis/migration-requests.js';
-import { ownershipTimelineOf } from '../../../../checkers/analysis/ownership.js';
-import { maySkipChange } from '../../../../checkers/analysis/transfer-groups.js';
+import { maySkipChange } from '../../../../checkers/evidence/bank/transfer-groups.js';
+import { migrationRequestsOf } from '../../../../checkers/evidence/replicas/migration-requests.js';
+import { ownershipTimelineOf } from '../../../../checkers/evidence/replicas/ownership.js';
 import type { BodyFields } from '../editable-event.js';
 import type { HistoryEditor } from '../history-editor.js';
 import {

@@ -1,4 +1,4 @@
-import { migrationRequestsOf } from '../../../../checkers/analysis/migration-requests.js';
+import { migrationRequestsOf } from '../../../../checkers/evidence/replicas/migration-requests.js';
 import type { BodyFields, EditableEvent } from '../editable-event.js';
 import type { HistoryEditor } from '../history-editor.js';
 import {

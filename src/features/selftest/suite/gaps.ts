@@ -1,6 +1,6 @@
-import type { System } from '../../../banks/system/system.js';
 import type { Requirement } from '../../../history/requirement.js';
 import type { RequirementResult } from '../../../report/requirements.js';
+import type { System } from '../../../system/system.js';
 
 /** A requirement of the user's specification that is not shown to be tested. The field names appear in `selftest --json`. */
 export interface RequirementGap extends Pick<Requirement, 'name' | 'level'> {

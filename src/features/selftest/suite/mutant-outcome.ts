@@ -1,4 +1,4 @@
-import { rulesInReportOrder } from '../../../../checkers/core/violation-order.js';
+import { rulesInReportOrder } from '../../../../checkers/base/violation-order.js';
 import { EXIT, exitCodeOf } from '../../../app/exit-code.js';
 import { chooseRequirementToQuote, nameScenarioOf } from '../../../conform/conclusion.js';
 import type { ConformanceOutcome } from '../../../conform/test-conformance.js';

@@ -3,10 +3,10 @@
 import { EXIT, outcomeOfExitCode } from '../../../app/exit-code.js';
 import { escapeTerminal } from '../../../report/escape.js';
 import { type TextLayout, wrapText } from '../../../report/terminal/layout.js';
-import { alignColumns } from '../../../support/display-width.js';
-import { joinWithAnd } from '../../../support/format-text.js';
-import { splitMessageLines } from '../../../support/plain-text.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { alignColumns } from '../../../support/text/display-width.js';
+import { joinWithAnd } from '../../../support/text/format-text.js';
+import { splitMessageLines } from '../../../support/text/plain-text.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import type { RequirementGap } from './gaps.js';
 import type { MutantOutcome } from './mutant-outcome.js';
 import type { SuiteTest } from './test-suite.js';

@@ -11,11 +11,11 @@ import { UnsupportedHostError } from '../../../app/run/host-choice.js';
 import { resolveSystemArgument } from '../../../app/system-argument.js';
 import { UsageError } from '../../../app/usage-error.js';
 import { SYSTEMS } from '../../../banks/registry.js';
-import type { Mutant, System } from '../../../banks/system/system.js';
 import { type ConformanceOutcome, testConformance } from '../../../conform/test-conformance.js';
 import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
 import { addIfAbsent } from '../../../support/collections.js';
-import { splitMessageLines } from '../../../support/plain-text.js';
+import { splitMessageLines } from '../../../support/text/plain-text.js';
+import type { Mutant, System } from '../../../system/system.js';
 import { listRequirementGaps, type RequirementGap } from './gaps.js';
 import { assessMutant, type MutantOutcome } from './mutant-outcome.js';
 

@@ -1,9 +1,9 @@
-import { type Checker, safetyRules } from '../../../../checkers/core/checker.js';
-import { createFindings, type FindingsBuilder, step, uncheckedFindings } from '../../../../checkers/core/findings.js';
-import type { ComparisonFacts } from '../../../../checkers/core/verdict.js';
+import { type Checker, safetyRules } from '../../../../checkers/base/checker.js';
+import { createFindings, type FindingsBuilder, step, uncheckedFindings } from '../../../../checkers/base/findings.js';
+import type { ComparisonFacts } from '../../../../checkers/base/verdict.js';
 import type { TrialEvent } from '../../../history/trial-events.js';
 import { groupByKey } from '../../../support/collections.js';
-import { joinWithAnd } from '../../../support/format-text.js';
+import { joinWithAnd } from '../../../support/text/format-text.js';
 import { findWaiver, nameTrialSubject } from '../model/trials.js';
 import {
   findFinalObservation,

@@ -1,5 +1,5 @@
 import { TRIAL_OUTCOMES } from '../../../history/trial-events.js';
-import { closedRecord } from '../../../support/closed-record.js';
+import { closedRecord } from '../../../support/data/closed-record.js';
 
 /**
  * The JSON Schemas of the comparison's two events. A history may come from anywhere, so they are validated before they are read.

@@ -1,6 +1,6 @@
-import { findExceededLimit, findGivenFailure } from '../../../../checkers/analysis/operations.js';
-import { type MergedObligations, mergeObligations } from '../../../../checkers/core/obligations/merge.js';
-import { type Obligation, obligate } from '../../../../checkers/core/obligations/obligation.js';
+import { type Obligation, obligate } from '../../../../checkers/base/obligation.js';
+import { findExceededLimit, findGivenFailure } from '../../../../checkers/evidence/calls/operations.js';
+import { type MergedObligations, mergeObligations } from '../../../../checkers/verdict/obligations/merge.js';
 import type { History } from '../../../history/history.js';
 import type { TrialEvent, TrialRequest } from '../../../history/trial-events.js';
 import { groupByKey } from '../../../support/collections.js';

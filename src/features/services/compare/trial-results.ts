@@ -1,12 +1,12 @@
-import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
-import { oncePerHistory } from '../../../../checkers/analysis/once-per-history.js';
+import { oncePerHistory } from '../../../../checkers/base/once-per-history.js';
+import { rowsOfKind } from '../../../../checkers/evidence/events/event-index.js';
 import type { History } from '../../../history/history.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import { clipWireText } from '../../../history/secret-fields.js';
 import type { TrialEvent, TrialRequest, TrialsEvent } from '../../../history/trial-events.js';
 import { groupByKey } from '../../../support/collections.js';
-import { joinWithAnd } from '../../../support/format-text.js';
-import { isCertainlyValid } from '../../../support/schema-fast-path.js';
+import { isCertainlyValid } from '../../../support/data/schema-fast-path.js';
+import { joinWithAnd } from '../../../support/text/format-text.js';
 import { listTestedRequests, nameTrialSubject, STEP_NOT_REACHED } from '../model/trials.js';
 import { isHurriedRun } from '../waits.js';
 import {

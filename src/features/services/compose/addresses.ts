@@ -4,7 +4,7 @@
  * lead to the user's own server.
  */
 
-import { spliceShWord } from '../../../support/quote-for-sh.js';
+import { spliceShWord } from '../../../support/processes/quote-for-sh.js';
 import { escapeMemberTemplate } from '../../clusters/adapter/api/member-template.js';
 import type { GroupLogin } from '../../clusters/adapter/api/members.js';
 import { ENV_REFERENCE } from '../../clusters/definition/env-file.js';

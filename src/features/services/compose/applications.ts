@@ -2,7 +2,7 @@
 
 import { basename, join, relative } from 'node:path';
 import { addIfAbsent } from '../../../support/collections.js';
-import { quoteForSh } from '../../../support/quote-for-sh.js';
+import { quoteForSh } from '../../../support/processes/quote-for-sh.js';
 import { isSettableVariable } from '../../clusters/adapter/api/members.js';
 import { chooseJvmFlags } from '../../clusters/simulated/jvm-advice.js';
 import { type AddressTarget, type createAddressWriter, unquoteLogins } from './addresses.js';

@@ -3,7 +3,7 @@
  * module and program of its result is looked up here. Whatever cannot be found becomes a marked line.
  */
 import { join, relative, resolve } from 'node:path';
-import { splitShellCommands, unquoteShellWord } from '../../../support/shell-words.js';
+import { splitShellCommands, unquoteShellWord } from '../../../support/processes/shell-words.js';
 import { FOLDER_MARK } from './command-paths.js';
 import { CLASS_PATH_OPTION } from './compilers.js';
 import { locateContainerPath } from './container.js';

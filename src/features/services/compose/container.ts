@@ -9,7 +9,7 @@ import {
   splitShellCommands,
   splitShellWords,
   unquoteShellWord,
-} from '../../../support/shell-words.js';
+} from '../../../support/processes/shell-words.js';
 import { interpolateVariables } from '../../clusters/definition/env-file.js';
 import { type Repository, revealEnvReferences } from './repository.js';
 import type { ComposeService } from './service-fields.js';

@@ -3,7 +3,7 @@ import { basename, dirname, relative } from 'node:path';
 import { UsageError } from '../../../app/usage-error.js';
 import { SYSTEMS } from '../../../banks/registry.js';
 import { addIfAbsent } from '../../../support/collections.js';
-import { slugify } from '../../../support/slug.js';
+import { slugify } from '../../../support/text/slug.js';
 import { type AddressTarget, createAddressWriter } from './addresses.js';
 import { type Conversion, listServiceTodos, listSharedPath, writeApplication, writeJob } from './applications.js';
 import { readComposeFiles } from './compose-file.js';

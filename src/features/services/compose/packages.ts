@@ -1,6 +1,6 @@
 /** How an application's libraries are installed in the repository, and where their programs then are. */
 import { dirname, join, relative } from 'node:path';
-import { quoteForSh } from '../../../support/quote-for-sh.js';
+import { quoteForSh } from '../../../support/processes/quote-for-sh.js';
 import type { BuildStep, Container } from './container.js';
 import { matchRepositoryPaths, type Repository, readRepositoryJson } from './repository.js';
 

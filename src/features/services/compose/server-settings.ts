@@ -3,7 +3,7 @@
  * command and from configuration files. The others concern the container, or would conflict with those of the group.
  */
 
-import { splitShellWords, unquoteShellWord } from '../../../support/shell-words.js';
+import { splitShellWords, unquoteShellWord } from '../../../support/processes/shell-words.js';
 import { escapeMemberTemplate } from '../../clusters/adapter/api/member-template.js';
 import { locateContainerPath } from './container.js';
 import { formatRepositoryPath, type Repository } from './repository.js';

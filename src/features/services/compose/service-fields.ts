@@ -1,7 +1,7 @@
 /** Expands what one Compose file says about a service: its variables are interpolated, and its short forms and paths resolved. */
 import { resolve } from 'node:path';
 import { isPlainMap } from '../../../scenario/system-file/source.js';
-import { splitShellWords, unquoteShellWord } from '../../../support/shell-words.js';
+import { splitShellWords, unquoteShellWord } from '../../../support/processes/shell-words.js';
 import { type KeyMark, markKeys, SERVICE_KEYS } from './key-table.js';
 import { findEnvFile, type Repository } from './repository.js';
 

@@ -5,7 +5,7 @@
  * server. A script that is more than a sequence stays as it is.
  */
 import { basename, join, resolve } from 'node:path';
-import { quoteCommandWord, splitShellCommands, unquoteShellWord } from '../../../support/shell-words.js';
+import { quoteCommandWord, splitShellCommands, unquoteShellWord } from '../../../support/processes/shell-words.js';
 import { interpolateVariables } from '../../clusters/definition/env-file.js';
 import {
   type CommandScope,

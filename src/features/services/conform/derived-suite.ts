@@ -1,11 +1,6 @@
 /** Runs the suite of a system with members: its scenario files, and then the scenarios that are derived from its operations. */
 
-import {
-  decide,
-  type Obligation,
-  obligate,
-  sortObligations,
-} from '../../../../checkers/core/obligations/obligation.js';
+import { decide, type Obligation, obligate, sortObligations } from '../../../../checkers/base/obligation.js';
 import { withSignal } from '../../../app/context.js';
 import { EXIT } from '../../../app/exit-code.js';
 import type { RunRequest } from '../../../app/options/run-request.js';
@@ -21,7 +16,7 @@ import { maskReportText } from '../../../history/output-masking.js';
 import { escapeTerminal } from '../../../report/escape.js';
 import { PLAIN_LAYOUT } from '../../../report/terminal/layout.js';
 import { openScenario } from '../../../run/open-scenario.js';
-import { tuneForLongSuite } from '../../../support/v8-flags.js';
+import { tuneForLongSuite } from '../../../support/processes/v8-flags.js';
 import { createSessionPool } from '../perform/sessions/session-pool.js';
 import { describeComparison, type SuiteFinding, summarizeComparison } from '../report/comparison.js';
 import type { DerivedSuite } from '../suite/suite.js';

@@ -1,4 +1,4 @@
-import { obligate } from '../../../../checkers/core/obligations/obligation.js';
+import { obligate } from '../../../../checkers/base/obligation.js';
 import { PLAN, passingRun } from '../../../../test/support/report/sample-suite.js';
 import { renderBadge } from '../../../conform/report/badge.js';
 import { summarizeConformance } from '../../../conform/report/summary.js';

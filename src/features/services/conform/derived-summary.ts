@@ -1,5 +1,5 @@
-import { isDefect, sortObligations } from '../../../../checkers/core/obligations/obligation.js';
-import type { ConformanceRun } from '../../../conform/report/conformance-run.js';
+import { isDefect, sortObligations } from '../../../../checkers/base/obligation.js';
+import type { ConformanceRun } from '../../../app/run/conformance-run.js';
 import type { ConformanceSummary } from '../../../conform/report/summary.js';
 import { scenarioNameOf } from '../../../report/report.js';
 import { groupByKey } from '../../../support/collections.js';

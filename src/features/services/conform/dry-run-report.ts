@@ -16,7 +16,7 @@ import { renderJsonReport } from '../../../report/json.js';
 import type { Report } from '../../../report/report.js';
 import { PLAIN_LAYOUT, type TextLayout, wrapText } from '../../../report/terminal/layout.js';
 import { VERSION } from '../../../support/package-root.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import { type DryRunOutcome, performDryRun } from './dry-run.js';
 import { createOperationTable } from './operation-table.js';
 import { formatUncompared } from './uncompared-list.js';

@@ -14,9 +14,9 @@ import { escapeTerminal } from '../../../report/escape.js';
 import { cleanLogLine } from '../../../report/node-log.js';
 import { type TextLayout, wrapText } from '../../../report/terminal/layout.js';
 import { groupByKey } from '../../../support/collections.js';
-import { padToWidth, truncateToWidth } from '../../../support/display-width.js';
-import { joinWithAnd, truncateText } from '../../../support/format-text.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { padToWidth, truncateToWidth } from '../../../support/text/display-width.js';
+import { joinWithAnd, truncateText } from '../../../support/text/format-text.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import type { OperationProblem, OperationRow } from '../model/operation-row.js';
 import { findLoggedException } from '../report/server-errors.js';
 

@@ -2,11 +2,11 @@
 
 import type { AppContext } from '../../../app/context.js';
 import type { RunRequest } from '../../../app/options/run-request.js';
-import type { System } from '../../../banks/system/system.js';
 import { type Derivation, type PlannedSuite, planSuite, readSuiteFiles } from '../../../conform/plan-suite.js';
 import { whyUnwanted } from '../../../conform/select-scenarios.js';
 import { scenarioNameOf } from '../../../report/report.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import type { System } from '../../../system/system.js';
 import { trialsOf } from '../definition/trials.js';
 import { nameTrialSubject } from '../model/trials.js';
 import { countRealTimeJobs } from '../perform/sessions/shared-run.js';

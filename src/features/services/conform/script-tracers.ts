@@ -5,13 +5,13 @@
 
 import { rmSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { findProxyBypass } from '../../../../checkers/core/member-output.js';
+import { findProxyBypass } from '../../../../checkers/evidence/members/member-output.js';
 import { maskReportText } from '../../../history/output-masking.js';
 import { createScenarioDriver, type ScenarioDriver } from '../../../run/drivers/scenario-driver.js';
 import { runScenario } from '../../../run/run.js';
 import type { ScenarioRunOptions } from '../../../run/run-options.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { truncateText } from '../../../support/format-text.js';
+import { truncateText } from '../../../support/text/format-text.js';
 import { allowSnapshots } from '../../simulators/native/snapshot-runs.js';
 import { createConnectionLog } from '../../simulators/network/tap.js';
 import type { InterruptibleOptions } from '../../simulators/record-interruptibly.js';

@@ -3,7 +3,7 @@
  * and are only reported.
  */
 
-import { type Obligation, obligate } from '../../../../checkers/core/obligations/obligation.js';
+import { type Obligation, obligate } from '../../../../checkers/base/obligation.js';
 import type { FinishedRun } from '../../../app/run/execute-runs.js';
 import { executeRuns, type RunObserver } from '../../../app/run/execute-runs.js';
 import { listKnownFindings } from '../../../conform/baseline/gaps.js';

@@ -2,7 +2,7 @@
 
 import { type TextLayout, wrapText } from '../../../report/terminal/layout.js';
 import { groupByKey } from '../../../support/collections.js';
-import { joinWithAnd } from '../../../support/format-text.js';
+import { joinWithAnd } from '../../../support/text/format-text.js';
 import type { ComparisonPreview, PreviewedPath } from '../perform/rounds/preview.js';
 
 const NOT_COMPARED = 'The comparison will not compare these values:';

@@ -2,7 +2,7 @@ import type { TrialTest } from '../../../history/trial-events.js';
 import { documentOf } from '../../../scenario/overrides.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { withPlan } from '../../../scenario/section.js';
-import { maskSecrets } from '../../../support/redact.js';
+import { maskSecrets } from '../../../support/secrets/redact.js';
 import { trialsOf, trialsSection } from './trials.js';
 
 /** Returns a copy of the scenario with only the requests of one trial, which runs first. */

@@ -1,6 +1,6 @@
-import type { System } from '../../../banks/system/system.js';
 import { type GrammarSchema, listSchema, recordSchema, schemaRef } from '../../../scenario/schema/definitions.js';
 import { operationStep } from '../../../scenario/schema/steps.js';
+import type { System } from '../../../system/system.js';
 
 export function trialsSchema(system: System | undefined): GrammarSchema {
   const { client, at, do: action } = operationStep(system).properties as Record<string, GrammarSchema>;

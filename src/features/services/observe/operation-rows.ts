@@ -1,5 +1,5 @@
-import { operationClassesOf } from '../../../../checkers/analysis/operation-classes.js';
-import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
+import { operationClassesOf } from '../../../../checkers/evidence/calls/operation-classes.js';
+import { clientOperationsOf } from '../../../../checkers/evidence/calls/operations.js';
 import { findReportedError } from '../../../history/error-table.js';
 import { ADAPTER_NAME, GIVEN_CLIENT, userOfArguments } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/exchange.js';

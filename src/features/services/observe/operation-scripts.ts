@@ -1,6 +1,6 @@
 import { isMoneyOperation } from '../../../history/meaning.js';
-import { TX_ARGUMENT } from '../../../run/clients/operation-builders.js';
 import { listLargeAmounts } from '../../../scenario/edges/unusual-requests.js';
+import { TX_ARGUMENT } from '../../../system/clients/operation-builders.js';
 import { listScriptedOperations, type OperationScript } from '../../search/scripts/lone-scripts.js';
 import type { Preparation } from '../../search/scripts/script-context.js';
 import { ALL_DRAWS, chooseMembers, createScriptWriter, findCommonUser } from '../../search/scripts/script-writer.js';

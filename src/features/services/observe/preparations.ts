@@ -1,4 +1,4 @@
-import { operationsReadBy } from '../../../../checkers/analysis/operation-fields.js';
+import { operationsReadBy } from '../../../../checkers/evidence/calls/operation-fields.js';
 import { findErrorRow } from '../../../history/error-table.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import { sourceOfReference } from '../../../history/references.js';

@@ -1,10 +1,10 @@
-import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
-import { operationStepsOf } from '../../../../checkers/analysis/operation-steps.js';
-import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
-import { workloadStartTime } from '../../../../checkers/analysis/workload-start.js';
-import type { Checker } from '../../../../checkers/core/checker.js';
-import { quoteDeadEnds } from '../../../../checkers/core/member-output.js';
-import { examinesRefusals } from '../../../../checkers/core/obligations/checked-refusals.js';
+import type { Checker } from '../../../../checkers/base/checker.js';
+import { operationStepsOf } from '../../../../checkers/evidence/calls/operation-steps.js';
+import { clientOperationsOf } from '../../../../checkers/evidence/calls/operations.js';
+import { rowsOfKind } from '../../../../checkers/evidence/events/event-index.js';
+import { workloadStartTime } from '../../../../checkers/evidence/events/workload-start.js';
+import { quoteDeadEnds } from '../../../../checkers/evidence/members/member-output.js';
+import { examinesRefusals } from '../../../../checkers/verdict/obligations/checked-refusals.js';
 import type { TrafficExchange } from '../../../history/exchange.js';
 import type { History } from '../../../history/history.js';
 import { readExitStatus } from '../../../history/recorded-why.js';

@@ -1,6 +1,6 @@
-import { operationClassesOf } from '../../../../checkers/analysis/operation-classes.js';
-import { operationEffectsOf, TOOK_EFFECT } from '../../../../checkers/analysis/operation-effects.js';
-import { clientOperationsOf, ENDED_OK } from '../../../../checkers/analysis/operations.js';
+import { operationClassesOf } from '../../../../checkers/evidence/calls/operation-classes.js';
+import { operationEffectsOf, TOOK_EFFECT } from '../../../../checkers/evidence/calls/operation-effects.js';
+import { clientOperationsOf, ENDED_OK } from '../../../../checkers/evidence/calls/operations.js';
 import { statusOfReply } from '../../../history/error-table.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/exchange.js';

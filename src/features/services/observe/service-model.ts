@@ -1,6 +1,6 @@
 import { parseDuration } from '../../../hosts/node-api/duration.js';
 import { groupByKey } from '../../../support/collections.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import { CAPTURE_LIMITS } from '../../clusters/capture/traffic-capture.js';
 import { LEASE_MS } from '../../search/generate/generate.js';
 import { createGroupLookup } from '../model/wire-steps.js';

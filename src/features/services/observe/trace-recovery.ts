@@ -1,5 +1,5 @@
-import { operationStepsOf } from '../../../../checkers/analysis/operation-steps.js';
-import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
+import { operationStepsOf } from '../../../../checkers/evidence/calls/operation-steps.js';
+import { clientOperationsOf } from '../../../../checkers/evidence/calls/operations.js';
 import type { TrafficExchange } from '../../../history/exchange.js';
 import type { FaultEntry } from '../../search/generate/ingredient.js';
 import { findRecoverySteps, shapeOf } from '../model/recovery-steps.js';

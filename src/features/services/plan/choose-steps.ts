@@ -1,5 +1,5 @@
 import { groupByKey } from '../../../support/collections.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import { formatStepLabel, STEP_EFFECTS, type WireStep } from '../model/wire-steps.js';
 import { DEFAULT_MAX_STEPS } from '../options.js';
 

@@ -1,4 +1,4 @@
-import { findingIdOf } from '../../../../checkers/core/finding-id.js';
+import { findingIdOf } from '../../../../checkers/base/finding-id.js';
 import type { ComparisonFinding } from '../compare/findings/explain-finding.js';
 import { FAULT_PARTNER, listWaiverParts } from '../model/trials.js';
 

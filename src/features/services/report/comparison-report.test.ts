@@ -1,5 +1,5 @@
 import { gunzipSync } from 'node:zlib';
-import type { ComparisonDetails } from '../../../../checkers/core/violation-details.js';
+import type { ComparisonDetails } from '../../../../checkers/base/violation-details.js';
 import { checkModelTrial } from '../../../../test/support/history/trial-histories.js';
 import type { TrafficExchange } from '../../../history/exchange.js';
 import type { CompareSettings } from '../../../history/trial-events.js';

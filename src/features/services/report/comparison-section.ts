@@ -1,4 +1,4 @@
-import type { ComparedRun, ComparisonDetails } from '../../../../checkers/core/violation-details.js';
+import type { ComparedRun, ComparisonDetails } from '../../../../checkers/base/violation-details.js';
 import type { CapturedTraffic } from '../../../history/exchange.js';
 import type { History } from '../../../history/history.js';
 import { escapeTerminal, escapeXml } from '../../../report/escape.js';

@@ -1,9 +1,9 @@
 import { checkModelTrial, type ModelOutcome } from '../../../../test/support/history/trial-histories.js';
 import { sampleReport, sampleVerdict } from '../../../../test/support/report/sample-report.js';
+import type { ConformanceRun } from '../../../app/run/conformance-run.js';
 import { compareWithBaseline } from '../../../conform/baseline/apply-baseline.js';
 import { parseBaseline } from '../../../conform/baseline/baseline-file.js';
 import { listGapLines, listKnownFindings, listRunGaps } from '../../../conform/baseline/gaps.js';
-import type { ConformanceRun } from '../../../conform/report/conformance-run.js';
 import { renderJunit } from '../../../report/ci/junit.js';
 import type { RunResult } from '../../../run/result.js';
 import { findComparisonFinding } from '../compare/findings/explain-finding.js';

@@ -1,8 +1,8 @@
-import { findingIdOf } from '../../../../checkers/core/finding-id.js';
-import type { Verdict } from '../../../../checkers/core/verdict.js';
+import { findingIdOf } from '../../../../checkers/base/finding-id.js';
+import type { Verdict } from '../../../../checkers/base/verdict.js';
 import { omitFindingData } from '../../../conform/baseline/baseline-file.js';
 import type { History } from '../../../history/history.js';
-import { maskSecrets } from '../../../support/redact.js';
+import { maskSecrets } from '../../../support/secrets/redact.js';
 import { generalizeIds } from '../../clusters/traffic/message-pattern.js';
 import { isFailingAnomaly, listDifferingTables } from '../compare/compare-trial.js';
 import type { ComparisonFinding } from '../compare/findings/explain-finding.js';

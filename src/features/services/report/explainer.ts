@@ -1,5 +1,5 @@
-import { findingIdOf } from '../../../../checkers/core/finding-id.js';
-import { hasServerErrorNote, type Violation } from '../../../../checkers/core/verdict.js';
+import { findingIdOf } from '../../../../checkers/base/finding-id.js';
+import { hasServerErrorNote, type Violation } from '../../../../checkers/base/verdict.js';
 import { nodeLogsOfRun, trafficOfRun } from '../../../app/reports/node-logs.js';
 import type { RunExplainer } from '../../../app/run/run-report.js';
 import type { Narration, PageContent, PageParts, RunRecord } from '../../../report/explainer.js';

@@ -1,4 +1,4 @@
-import type { Verdict } from '../../../../checkers/core/verdict.js';
+import type { Verdict } from '../../../../checkers/base/verdict.js';
 import { checkModelTrial, type ModelOutcome } from '../../../../test/support/history/trial-histories.js';
 import { sampleReport } from '../../../../test/support/report/sample-report.js';
 import type { CapturedTraffic } from '../../../history/exchange.js';

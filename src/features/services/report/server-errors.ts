@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
-import { hasServerErrorNote, SERVER_ERROR_NOTE, type Verdict } from '../../../../checkers/core/verdict.js';
-import type { ComparedRun } from '../../../../checkers/core/violation-details.js';
+import { hasServerErrorNote, SERVER_ERROR_NOTE, type Verdict } from '../../../../checkers/base/verdict.js';
+import type { ComparedRun } from '../../../../checkers/base/violation-details.js';
 import type { CapturedTraffic } from '../../../history/exchange.js';
 import type { History } from '../../../history/history.js';
 import { maskReportText, rememberHistorySecrets } from '../../../history/output-masking.js';
@@ -11,8 +11,8 @@ import { type ExplanationStep, formatStepText, RELEVANCE } from '../../../report
 import { LOG_ROUNDING_NS, type NodeLog, startsMessage } from '../../../report/node-log.js';
 import { findSection, type Report, type ReportSection } from '../../../report/report.js';
 import { groupByKey } from '../../../support/collections.js';
-import { placeException, readExceptionChains } from '../../../support/exception-chains.js';
-import { findFinalException } from '../../../support/stack-traces.js';
+import { placeException, readExceptionChains } from '../../../support/text/exception-chains.js';
+import { findFinalException } from '../../../support/text/stack-traces.js';
 import { looksLikeError } from '../../clusters/report/new-lines.js';
 import { groupTraffic } from '../../clusters/report/traffic/traffic-story.js';
 import { describeTrialReply, trialResultsOf } from '../compare/trial-results.js';

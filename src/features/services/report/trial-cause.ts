@@ -1,4 +1,4 @@
-import type { StateDifference } from '../../../../checkers/core/violation-details.js';
+import type { StateDifference } from '../../../../checkers/base/violation-details.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/exchange.js';
 import { groupByKey } from '../../../support/collections.js';

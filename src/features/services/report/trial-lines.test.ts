@@ -1,11 +1,11 @@
-import type { ComparedRun, ComparisonDetails, StateDifference } from '../../../../checkers/core/violation-details.js';
+import type { ComparedRun, ComparisonDetails, StateDifference } from '../../../../checkers/base/violation-details.js';
 import { checkModelTrial } from '../../../../test/support/history/trial-histories.js';
 import type { TrafficExchange } from '../../../history/exchange.js';
 import { explainChecks } from '../../../report/explanation/explain.js';
 import { formatStepText } from '../../../report/explanation/step.js';
 import { formatRelevantSteps } from '../../../report/terminal/explanation-steps.js';
 import { PLAIN_LAYOUT } from '../../../report/terminal/layout.js';
-import { truncateText } from '../../../support/format-text.js';
+import { truncateText } from '../../../support/text/format-text.js';
 
 /** Events are a second apart. So in the trial, the first request is alone for a second, then both are open, then only the second. */
 

@@ -1,4 +1,4 @@
-import type { ComparedRun, ComparisonDetails } from '../../../../checkers/core/violation-details.js';
+import type { ComparedRun, ComparisonDetails } from '../../../../checkers/base/violation-details.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/exchange.js';
 import type { History } from '../../../history/history.js';

@@ -1,4 +1,4 @@
-import type { ComparedRun } from '../../../../checkers/core/violation-details.js';
+import type { ComparedRun } from '../../../../checkers/base/violation-details.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { History } from '../../../history/history.js';
 import { kindNameAt, participantAt } from '../../../report/explanation/messages.js';

@@ -1,5 +1,5 @@
-import type { Violation } from '../../../../checkers/core/verdict.js';
-import type { ComparisonDetails } from '../../../../checkers/core/violation-details.js';
+import type { Violation } from '../../../../checkers/base/verdict.js';
+import type { ComparisonDetails } from '../../../../checkers/base/violation-details.js';
 import type { CapturedTraffic } from '../../../history/exchange.js';
 import type { History } from '../../../history/history.js';
 import type { Story } from '../../../report/explanation/select-events.js';

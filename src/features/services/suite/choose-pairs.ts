@@ -1,6 +1,6 @@
 import type { TrafficExchange } from '../../../history/exchange.js';
 import { getOrCreate } from '../../../support/collections.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import { isObserved, listScriptedOperations } from '../../search/scripts/lone-scripts.js';
 import { areInConflict, withoutResourceIds } from '../model/conflicts.js';
 import { mayWrite } from '../model/wire-steps.js';

@@ -1,6 +1,6 @@
 import type { Scenario } from '../../../scenario/scenario.js';
-import { joinWithAnd } from '../../../support/format-text.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { joinWithAnd } from '../../../support/text/format-text.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import { membersOf } from '../../clusters/members/section.js';
 import { nameTrialSubject } from '../model/trials.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';

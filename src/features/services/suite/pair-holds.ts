@@ -1,6 +1,6 @@
 import { formatScenarioDuration } from '../../../hosts/node-api/duration.js';
 import { groupByKey } from '../../../support/collections.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import { toDuration } from '../../search/generate/draws.js';
 import type { FaultEntry } from '../../search/generate/ingredient.js';
 import type { ConnectedTraffic } from '../model/step-faults.js';

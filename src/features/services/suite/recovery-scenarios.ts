@@ -1,5 +1,5 @@
 import { getOrCreate, groupByKey } from '../../../support/collections.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import { planMembers } from '../../clusters/members/cluster-layout.js';
 import { membersOf } from '../../clusters/members/section.js';
 import { listScriptedOperations } from '../../search/scripts/lone-scripts.js';

@@ -1,4 +1,4 @@
-import { workloadStartTime } from '../../../../checkers/analysis/workload-start.js';
+import { workloadStartTime } from '../../../../checkers/evidence/events/workload-start.js';
 import { membersOf } from '../../clusters/members/section.js';
 import { SERIAL_ADAPTER_ADVICE } from '../compare/obligations.js';
 import { wereSentInTurn } from '../model/conflicts.js';

@@ -1,5 +1,5 @@
 import { faultModelOf } from '../../../scenario/conditions.js';
-import { joinWithAnd } from '../../../support/format-text.js';
+import { joinWithAnd } from '../../../support/text/format-text.js';
 import { clusterOf } from '../../clusters/adapter/api/members.js';
 import { nameKeyTable } from '../compare/state/rows.js';
 import { canTear, countLastingEffects } from '../model/tearing.js';

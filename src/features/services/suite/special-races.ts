@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { USER_ARGUMENT } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/exchange.js';
 import { readReference, sourceOfReference } from '../../../history/references.js';
-import { TX_ARGUMENT } from '../../../run/clients/operation-builders.js';
+import { TX_ARGUMENT } from '../../../system/clients/operation-builders.js';
 import { hasSavedStore } from '../../clusters/members/section.js';
 import { isObserved, listScriptedOperations } from '../../search/scripts/lone-scripts.js';
 import { chooseMembers, createScriptWriter, findCommonUser } from '../../search/scripts/script-writer.js';

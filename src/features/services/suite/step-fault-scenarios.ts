@@ -1,6 +1,6 @@
 import { parseDuration } from '../../../hosts/node-api/duration.js';
 import { faultModelOf } from '../../../scenario/conditions.js';
-import { joinWithAnd, truncateText } from '../../../support/format-text.js';
+import { joinWithAnd, truncateText } from '../../../support/text/format-text.js';
 import { listSparedMembers } from '../../clusters/members/section.js';
 import { toDuration } from '../../search/generate/draws.js';
 import { hasFinalRead } from '../../search/generate/load.js';

@@ -1,8 +1,8 @@
-import type { SearchSetup } from '../../../banks/system/system.js';
 import type { FaultKind } from '../../../history/fault-kinds.js';
 import { parseDuration } from '../../../hosts/node-api/duration.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { truncateText } from '../../../support/format-text.js';
+import { truncateText } from '../../../support/text/format-text.js';
+import type { SearchSetup } from '../../../system/system.js';
 import { listSparedMembers } from '../../clusters/members/section.js';
 import { toDuration } from '../../search/generate/draws.js';
 import { selectFaultKinds } from '../../search/generate/fault-model.js';

@@ -1,5 +1,5 @@
 import { UsageError } from '../../../app/usage-error.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import { courseOf } from '../../courses/banks/courses.js';
 import { readTextArgument } from '../../courses/inputs/read-text.js';
 import type { ShellSession } from '../prompt/session.js';

@@ -5,7 +5,7 @@ import { describeHostChoice } from '../../../app/run/host-choice.js';
 import { UsageError, unknownValueError } from '../../../app/usage-error.js';
 import { quoteShellWord } from '../../../report/escape.js';
 import { formatHeadline, renderTerminalReport } from '../../../report/terminal/terminal-report.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import type { ShellDeployment } from '../prompt/deployment.js';
 import type { ShellSession } from '../prompt/session.js';
 import { TRACE_LEVELS } from '../prompt/trace.js';

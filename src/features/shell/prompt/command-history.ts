@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { makeDirectories } from '../../../app/reports/make-directories.js';
 import type { CliConsole } from '../../../cli/console.js';
 import { escapeTerminalData } from '../../../report/escape.js';
-import { replaceFile } from '../../../support/replace-file.js';
+import { replaceFile } from '../../../support/files/replace-file.js';
 
 export const MAX_HISTORY_LINES = 1000;
 

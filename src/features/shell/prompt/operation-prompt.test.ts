@@ -1,6 +1,6 @@
 import { mutexLedger } from '../../../banks/mutex-ledger/system.js';
-import { defineSystem } from '../../../banks/system/define-system.js';
-import { noArgumentOperation } from '../../../run/clients/operation-builders.js';
+import { noArgumentOperation } from '../../../system/clients/operation-builders.js';
+import { defineSystem } from '../../../system/define-system.js';
 import { completeShellLine } from './completion.js';
 import { createOperationPrompt } from './operation-prompt.js';
 

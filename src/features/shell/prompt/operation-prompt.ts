@@ -1,8 +1,8 @@
-import type { System } from '../../../banks/system/system.js';
 import { parseExactJson } from '../../../history/json/exact-json.js';
 import { traitsOf } from '../../../history/traits.js';
-import type { ClientOperation } from '../../../run/clients/operation.js';
-import { didYouMean } from '../../../support/did-you-mean.js';
+import { didYouMean } from '../../../support/text/did-you-mean.js';
+import type { ClientOperation } from '../../../system/clients/operation.js';
+import type { System } from '../../../system/system.js';
 import type { AssignmentOperation, AssignmentPrinter } from '../../courses/course/assignment.js';
 import type { Prompt, PromptCommand } from '../../courses/course/prompt.js';
 import { findPromptCommand, promptLineError, promptUsageError } from '../../courses/course/prompt-line.js';

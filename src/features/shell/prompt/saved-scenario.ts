@@ -1,4 +1,4 @@
-import { isRefusedResult } from '../../../../checkers/analysis/classify-reply.js';
+import { isRefusedResult } from '../../../../checkers/evidence/calls/classify-reply.js';
 import { formatScenarioYaml } from '../../../scenario/yaml/writer.js';
 
 type Fields = Record<string, unknown>;

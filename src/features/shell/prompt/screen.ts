@@ -1,7 +1,7 @@
 import { type CliConsole, createProgressLine, layoutFor } from '../../../cli/console.js';
 import { escapeTerminal } from '../../../report/escape.js';
 import type { TextLayout } from '../../../report/terminal/layout.js';
-import { splitMessageLines } from '../../../support/plain-text.js';
+import { splitMessageLines } from '../../../support/text/plain-text.js';
 import type { LineReader } from './line-reader.js';
 
 /** The shell's output. Nodes can cause output at any time, so it must make way for the prompt and the progress line. */

@@ -2,7 +2,7 @@ import { type EventLine, NODE_KINDS } from '../../../history/event.js';
 import { parseExactJson } from '../../../history/json/exact-json.js';
 import { escapeTerminal } from '../../../report/escape.js';
 import { formatFields, formatTimestamp } from '../../../report/format.js';
-import { truncateText } from '../../../support/format-text.js';
+import { truncateText } from '../../../support/text/format-text.js';
 
 /** `on` omits background messages such as heartbeats, and `all` includes them. */
 export const TRACE_LEVELS = ['on', 'off', 'all'] as const;

@@ -1,7 +1,7 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { createTestDisk } from '../../../../test/support/disk/test-disk.js';
-import { removeGuardedFolder } from '../../../support/process-groups.js';
+import { removeGuardedFolder } from '../../../support/processes/process-groups.js';
 import { createScratchFolder, findUnreportedChange, rebuildDataFolder, saveFileAttributes } from './data-folder.js';
 
 const folder = createScratchFolder();

@@ -20,7 +20,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { SimulatedDisk } from '../../../hosts/sim/disk.js';
 import type { DiskEntry, Inode } from '../../../hosts/sim/disk-tree.js';
-import { guardFolder } from '../../../support/process-groups.js';
+import { guardFolder } from '../../../support/processes/process-groups.js';
 import { type InstalledFiles, keepInstalledFiles, noteInstalledFile } from './installed-files.js';
 import { matchesSparseFile, writeSparseFile } from './sparse-file.js';
 

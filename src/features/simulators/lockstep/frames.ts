@@ -1,8 +1,8 @@
 /** The framing of the lockstep protocol (specs/lockstep.md): a line `word argument ... LENGTH`, then LENGTH bytes. */
 
 import type { DiskFaults } from '../../../hosts/node-api/machine-faults.js';
+import type { OrderClaims } from '../../../hosts/publication.js';
 import type { SimulatedClock } from '../../../hosts/sim/clock.js';
-import type { OrderClaims } from '../../../run/relay/publication.js';
 import type { BatchLine, InputWords } from './hosted/link-api.js';
 
 export const LOCKSTEP_VERSION = '1';

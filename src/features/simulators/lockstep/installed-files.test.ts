@@ -2,7 +2,7 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { createTestDisk } from '../../../../test/support/disk/test-disk.js';
 import { freezeContents } from '../../../hosts/sim/disk-contents.js';
-import { removeGuardedFolder } from '../../../support/process-groups.js';
+import { removeGuardedFolder } from '../../../support/processes/process-groups.js';
 import { createScratchFolder, findUnreportedChange, rebuildDataFolder } from './data-folder.js';
 import { forgetChangedFiles, type InstalledFiles } from './installed-files.js';
 

@@ -5,10 +5,10 @@ import { type Envelope, payloadBytes } from '../../../hosts/node-api/envelope.js
 import { MAX_LOG_BYTES } from '../../../hosts/process/bounded-log.js';
 import { createFifos } from '../../../hosts/process/pipes.js';
 import { stepLimitSeconds } from '../../../hosts/sim/step-limit.js';
-import { sampleProcessTree } from '../../../support/hang-detector.js';
-import { guardGroup, releaseGroup, removeGuardedFolder } from '../../../support/process-groups.js';
-import { findSharedCore, moveToSharedCore } from '../../../support/shared-core.js';
-import { openUnnamedFile } from '../../../support/unnamed-file.js';
+import { openUnnamedFile } from '../../../support/files/unnamed-file.js';
+import { sampleProcessTree } from '../../../support/processes/hang-detector.js';
+import { guardGroup, releaseGroup, removeGuardedFolder } from '../../../support/processes/process-groups.js';
+import { findSharedCore, moveToSharedCore } from '../../../support/processes/shared-core.js';
 import { createScratchFolder } from './data-folder.js';
 import { type LinkCommand, processVariables, UNLINKED_NATS_URL } from './environment.js';
 import { createFrameReader, encodeFrame, type Frame, LinkError, LOCKSTEP_VERSION, malformedFrame } from './frames.js';

@@ -3,8 +3,8 @@ import { closeSync, constants, fstatSync, ftruncateSync, openSync } from 'node:f
 import { type MessagePort, workerData } from 'node:worker_threads';
 import { MAX_LOG_BYTES } from '../../../hosts/process/bounded-log.js';
 import { describeSpawnError } from '../../../hosts/process/node-process.js';
-import { createHangDetector, HANG_CHECK_MS, sampleProcessGroup } from '../../../support/hang-detector.js';
-import { signalGroup } from '../../../support/process-groups.js';
+import { createHangDetector, HANG_CHECK_MS, sampleProcessGroup } from '../../../support/processes/hang-detector.js';
+import { signalGroup } from '../../../support/processes/process-groups.js';
 import { MONITOR_SLOTS, type MonitorRequest, type ProcessEnd, type SpawnRequest } from './monitor.js';
 
 // This module is the entry point of the monitor thread. See ProcessMonitor.

@@ -3,7 +3,7 @@ import type { Envelope } from '../../../hosts/node-api/envelope.js';
 import { integerIn, keyedRandom } from '../../../hosts/node-api/random.js';
 import { selectIncarnationStalls } from '../../../hosts/node-api/stalls.js';
 import type { IncarnationContext, QueryTopic, SimulatedCode } from '../../../hosts/sim/incarnation.js';
-import { truncateText } from '../../../support/format-text.js';
+import { truncateText } from '../../../support/text/format-text.js';
 import { createNativeKind, createServerKind } from '../native/machine.js';
 import { createAdapterKind } from './adapter-kind.js';
 import { createAlarm } from './alarm.js';

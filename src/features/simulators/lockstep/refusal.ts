@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import type { Transport } from '../../../hosts/node-api/transport.js';
 import { LinkLimitError, NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
 import { NATS_HINT, STDIO_HINT } from '../../../hosts/stdio/transport-hints.js';
-import { isWasmFile } from '../../../support/executable-check.js';
+import { isWasmFile } from '../../../support/processes/executable-check.js';
 import type { ProcessEnd } from './monitor.js';
 
 /** A node's or client's program, as the user has given it. */

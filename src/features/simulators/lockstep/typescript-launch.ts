@@ -1,4 +1,4 @@
-import { locateExecutable } from '../../../support/executable-check.js';
+import { locateExecutable } from '../../../support/processes/executable-check.js';
 import { mapStackTrace, openRunnerCompiler, runnerFormatOf } from '../../../support/typescript/compiler.js';
 import { parseRunnerCommand, type TypeScriptRunner } from '../../../support/typescript/runner-command.js';
 import { isTypeScriptFile } from '../../../support/typescript/user-modules.js';

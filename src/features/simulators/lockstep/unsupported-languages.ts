@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import { inflateRawSync } from 'node:zlib';
-import { locateExecutable, readFileStart } from '../../../support/executable-check.js';
+import { locateExecutable, readFileStart } from '../../../support/processes/executable-check.js';
 import { adviseOnNativeSimulator, refuseInLanguageLink, type UserProgram } from './refusal.js';
 
 /**

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { utilityOptions } from '../../../support/child-processes.js';
+import { utilityOptions } from '../../../support/processes/child-processes.js';
 import { whyNativeLinkUnavailable } from './build.js';
 import { NAMESPACE_REMEDIES } from './refusals.js';
 

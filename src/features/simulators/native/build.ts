@@ -4,9 +4,9 @@ import { release } from 'node:os';
 import { join, resolve } from 'node:path';
 import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
 import { withActivity } from '../../../support/activity.js';
-import { locateExecutable } from '../../../support/executable-check.js';
+import { listVisiblePaths } from '../../../support/files/visible-files.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
-import { listVisiblePaths } from '../../../support/visible-files.js';
+import { locateExecutable } from '../../../support/processes/executable-check.js';
 import { findCachedFolder } from './cache.js';
 
 const SOURCES = join(PACKAGE_ROOT, 'links', 'native');

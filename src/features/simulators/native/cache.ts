@@ -1,5 +1,5 @@
 import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
-import { fillCacheFolder, findCacheRoot, locateCacheFolder, pruneCache } from '../../../support/user-cache.js';
+import { fillCacheFolder, findCacheRoot, locateCacheFolder, pruneCache } from '../../../support/files/user-cache.js';
 
 /** The default for how many folders of one kind the cache keeps. */
 const MAX_FOLDERS = 64;

@@ -1,4 +1,4 @@
-import { addSecrets } from '../../../support/redact.js';
+import { addSecrets } from '../../../support/secrets/redact.js';
 import { compareTraces } from './call-trace.js';
 
 const traceOf = (...lines: string[]) => Buffer.from(lines.map((line) => `${line}\n`).join(''));

@@ -1,5 +1,5 @@
-import { maskPasswords, maskSecrets, redactUrls } from '../../../support/redact.js';
-import { createStreamRedactor } from '../../../support/redact-bytes.js';
+import { maskPasswords, maskSecrets, redactUrls } from '../../../support/secrets/redact.js';
+import { createStreamRedactor } from '../../../support/secrets/redact-bytes.js';
 
 /** The trace that links/native/threads/call-trace.c writes. All machines append to one file, in the order in which they run. */
 

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { delimiter, resolve } from 'node:path';
 import type { Header } from '../../../history/header.js';
-import { readFileStart } from '../../../support/executable-check.js';
+import { readFileStart } from '../../../support/processes/executable-check.js';
 import { identifyFile } from './code/code-sites.js';
 import { findNativeProgram, type NativeProgram } from './program.js';
 

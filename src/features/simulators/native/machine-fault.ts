@@ -1,7 +1,13 @@
 import type { FaultKindOn } from '../../../history/fault-kinds.js';
 import { parseDuration } from '../../../hosts/node-api/duration.js';
-import { type Fault, FaultError } from '../../../run/faults/fault.js';
-import { bindNodes, NODES_SCHEMA, parseMemberList, parseNodeList, randomNode } from '../../../run/faults/node-list.js';
+import { type Fault, FaultError } from '../../../system/faults/fault.js';
+import {
+  bindNodes,
+  NODES_SCHEMA,
+  parseMemberList,
+  parseNodeList,
+  randomNode,
+} from '../../../system/faults/node-list.js';
 
 /** The faults that act on the simulated machines of members. MACHINE_EFFECTS performs them. */
 

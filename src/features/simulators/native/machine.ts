@@ -2,7 +2,7 @@ import { constants } from 'node:os';
 import { payloadBytes } from '../../../hosts/node-api/envelope.js';
 import { hintAtStdio, LOGIN_HINT } from '../../../hosts/stdio/transport-hints.js';
 import { addIfAbsent } from '../../../support/collections.js';
-import { findSharedCore } from '../../../support/shared-core.js';
+import { findSharedCore } from '../../../support/processes/shared-core.js';
 import { type Frame, integerArgument } from '../lockstep/frames.js';
 import type { LinkedNode, LinkKind, LinkTransport } from '../lockstep/link-kind.js';
 import type { ProcessEnd } from '../lockstep/monitor.js';

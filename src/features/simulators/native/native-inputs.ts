@@ -1,8 +1,12 @@
 import { createHash } from 'node:crypto';
 import type { Header } from '../../../history/header.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { inheritForNode, pickVariables } from '../../../support/inherited-variables.js';
-import { findCommandInputs, listProgramSources, type ProgramInputs } from '../../../support/program-sources.js';
+import { inheritForNode, pickVariables } from '../../../support/processes/inherited-variables.js';
+import {
+  findCommandInputs,
+  listProgramSources,
+  type ProgramInputs,
+} from '../../../support/user-code/program-sources.js';
 import { digestExecutable, holdsCode, identifyNativeRun } from './identity.js';
 import { findNativeProgram } from './program.js';
 import { selectPassedVariables } from './settings.js';

@@ -1,6 +1,6 @@
 import { testbedOf } from '../../../run/testbed.js';
 import type { NodeRun, PlannedNode, Scenario } from '../../../scenario/scenario.js';
-import { isWasmFile } from '../../../support/executable-check.js';
+import { isWasmFile } from '../../../support/processes/executable-check.js';
 
 export function canRunNatively(run: NodeRun): boolean {
   return 'command' in run && !isWasmFile(run.command[0]!);

@@ -1,5 +1,6 @@
 import { BATCH_DEST, EVENT_DEST, parseBatch } from '../../../hosts/process/batch.js';
 import { deliveryHeader, parseOrderHeaders } from '../../../hosts/process/order-headers.js';
+import type { OrderClaims } from '../../../hosts/publication.js';
 import type { IncarnationContext } from '../../../hosts/sim/incarnation.js';
 import { describeClientError } from '../../../hosts/stdio/transport-hints.js';
 import { incarnationPermissions, incarnationUser } from '../../../nats/broker.js';
@@ -9,7 +10,6 @@ import { formatServerInfo } from '../../../nats/embedded-broker/server-info.js';
 import { openBrokerSession } from '../../../nats/embedded-broker/session.js';
 import type { BrokerSession, PublishedMessage } from '../../../nats/embedded-broker/session-interface.js';
 import { eventSubject, inSubject, nodeSubjectPatterns, outSubject, parseNodeSubject } from '../../../nats/subjects.js';
-import type { OrderClaims } from '../../../run/relay/publication.js';
 import type { SocketInput, SocketOutput } from '../network/packets.js';
 import { BROKER_FACTS, SIMULATED_BROKER_PORT, SIMULATED_PASSWORD, SIMULATED_RUN } from '../simulated-broker.js';
 import { acceptBrokerSocket, type SimulatedBrokerSocket } from './broker-socket.js';

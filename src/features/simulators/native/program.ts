@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
-import { locateExecutable, readFileStart } from '../../../support/executable-check.js';
-import { type GoRunCommand, parseGoRunCommand } from '../../../support/go-command.js';
-import { inheritForNode } from '../../../support/inherited-variables.js';
+import { locateExecutable, readFileStart } from '../../../support/processes/executable-check.js';
+import { type GoRunCommand, parseGoRunCommand } from '../../../support/processes/go-command.js';
+import { inheritForNode } from '../../../support/processes/inherited-variables.js';
 import { forgetGoModule } from '../lockstep/wasi/go-modules.js';
 import { findCachedFolder } from './cache.js';
 import type { SnapshotUse } from './snapshots.js';

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, realpathSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
-import { locateExecutable, readFileStart, searchPathFolders } from '../../../support/executable-check.js';
-import { quoteForSh } from '../../../support/quote-for-sh.js';
-import { kindOfPath } from '../../../support/source-files.js';
+import { locateExecutable, readFileStart, searchPathFolders } from '../../../support/processes/executable-check.js';
+import { quoteForSh } from '../../../support/processes/quote-for-sh.js';
+import { kindOfPath } from '../../../support/user-code/source-files.js';
 import { findCachedFolder } from './cache.js';
 import type { NativeProgram } from './program.js';
 

@@ -1,6 +1,6 @@
 import type { AppContext } from '../../../app/context.js';
 import { escapeTerminal } from '../../../report/escape.js';
-import { openCacheEntry } from '../../../support/command-cache.js';
+import { openCacheEntry } from '../../../support/files/command-cache.js';
 
 /** Explains to the user why a member starts slowly in every run. */
 

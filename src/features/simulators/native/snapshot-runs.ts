@@ -4,7 +4,7 @@ import { repeatRun } from '../../../run/determinism.js';
 import { firstDivergence } from '../../../run/divergence.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { withActivity } from '../../../support/activity.js';
-import { openCacheEntry } from '../../../support/command-cache.js';
+import { openCacheEntry } from '../../../support/files/command-cache.js';
 import { hasNativeNodes } from './native-nodes.js';
 import type { SnapshotKind, SnapshotUse } from './snapshots.js';
 

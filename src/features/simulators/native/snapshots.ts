@@ -1,4 +1,4 @@
-import { type CacheEntry, openCacheEntry } from '../../../support/command-cache.js';
+import { type CacheEntry, openCacheEntry } from '../../../support/files/command-cache.js';
 import { sum } from '../../../support/numbers.js';
 
 /**

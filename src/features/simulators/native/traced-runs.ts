@@ -8,8 +8,8 @@ import { recordInSimulation } from '../../../run/simulate-in-memory.js';
 import { withSimulator } from '../../../scenario/overrides.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { withActivity } from '../../../support/activity.js';
-import { truncateText } from '../../../support/format-text.js';
-import { guardFolder, removeGuardedFolder } from '../../../support/process-groups.js';
+import { guardFolder, removeGuardedFolder } from '../../../support/processes/process-groups.js';
+import { truncateText } from '../../../support/text/format-text.js';
 import { discardPooledProcesses } from '../lockstep/pool.js';
 import { chooseTraceFile, compareTraces, type TraceDifference } from './call-trace.js';
 

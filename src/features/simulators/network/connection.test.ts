@@ -1,7 +1,7 @@
 import { setUpConnected } from '../../../../test/support/run/two-machines.js';
 import type { LostReply } from '../../../history/lost-replies.js';
-import type { FaultDecision } from '../../../run/faults/fault.js';
 import { combineDecisions, type MessageOutcome } from '../../../run/relay/message-outcome.js';
+import type { FaultDecision } from '../../../system/faults/fault.js';
 import { HTTP2_PREFACE } from '../../clusters/traffic/protocols.js';
 import type { ReplyRule } from './reply-loss.js';
 import type { NetworkTap } from './tap.js';

@@ -1,7 +1,7 @@
 import type { Timer } from '../../../hosts/node-api/program.js';
 import { integerIn, keyedRandom } from '../../../hosts/node-api/random.js';
-import type { MessageInfo } from '../../../run/faults/fault.js';
 import type { MessageOutcome } from '../../../run/relay/message-outcome.js';
+import type { MessageInfo } from '../../../system/faults/fault.js';
 import type { TcpSegment, UdpDatagram } from './packets.js';
 
 /** What a program relies on, although UDP does not guarantee it. On `localhost`, both hold in practice. */

@@ -2,7 +2,7 @@ import { traitsOf } from '../../../history/traits.js';
 import type { LinkStalls } from '../../../hosts/node-api/stalls.js';
 import { usesStdio } from '../../../hosts/node-api/transport.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { parseGoRunCommand } from '../../../support/go-command.js';
+import { parseGoRunCommand } from '../../../support/processes/go-command.js';
 import { hasNativeNodes } from '../native/native-nodes.js';
 import { listedStallsOf, longStallsOf } from './section.js';
 

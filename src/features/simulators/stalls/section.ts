@@ -1,4 +1,4 @@
-import { noteOccurrence, obligate } from '../../../../checkers/core/obligations/obligation.js';
+import { noteOccurrence, obligate } from '../../../../checkers/base/obligation.js';
 import type { History } from '../../../history/history.js';
 import { readStallEvents } from '../../../history/stall-events.js';
 import type { ListedStall, LongStalls } from '../../../hosts/node-api/stalls.js';

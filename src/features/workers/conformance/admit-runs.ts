@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { toPortableScenario } from '../../../run/open-system.js';
 import { withSeed } from '../../../scenario/overrides.js';
-import { closedRecord } from '../../../support/closed-record.js';
-import { isCertainlyValid } from '../../../support/schema-fast-path.js';
+import { closedRecord } from '../../../support/data/closed-record.js';
+import { isCertainlyValid } from '../../../support/data/schema-fast-path.js';
 import { admitJobs, type JobAdmission, type WorkerPrograms } from '../job/admit-job.js';
 import { watchJobFiles } from '../job/file-changes.js';
 import type { AdmittedWork } from '../queue/job-session.js';

@@ -1,14 +1,17 @@
-import { type MaelstromStatistics, reportedStatisticsOf } from '../../../../checkers/analysis/maelstrom-statistics.js';
-import { OBLIGATION_SCHEMA } from '../../../../checkers/core/obligations/merge.js';
-import { UNCHECKED_CODES, UNKNOWN_REASONS } from '../../../../checkers/core/verdict.js';
+import { UNCHECKED_CODES, UNKNOWN_REASONS } from '../../../../checkers/base/verdict.js';
+import {
+  type MaelstromStatistics,
+  reportedStatisticsOf,
+} from '../../../../checkers/evidence/workloads/maelstrom-statistics.js';
+import { OBLIGATION_SCHEMA } from '../../../../checkers/verdict/obligations/merge.js';
 import type { Requirements } from '../../../app/options/run-request.js';
-import { measureCoverage, type RunCoverage } from '../../../conform/report/conformance-run.js';
+import { measureCoverage, type RunCoverage } from '../../../app/run/conformance-run.js';
 import { parseHistory } from '../../../history/io/read.js';
 import { checkRun } from '../../../run/check-run.js';
 import type { RecordedSimulation } from '../../../run/run-options.js';
 import { findUnsupportedFeature } from '../../../run/unsupported-features.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { closedRecord } from '../../../support/closed-record.js';
+import { closedRecord } from '../../../support/data/closed-record.js';
 
 /**
  * What a report needs from the history of a run that passed. Checking costs almost as much as simulating, so a

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import type { AppContext } from '../../../app/context.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import { type ClaimedJob, claimJob, type JobRequest } from '../queue/claim-job.js';
 import { connectToQueue, type QueueAddress, type QueueConnection } from '../queue/connection.js';
 import { type JobEnding, runCoordinator } from '../queue/coordinator.js';

@@ -1,6 +1,6 @@
 import { mkdirSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import { replaceFile } from '../../../support/replace-file.js';
+import { replaceFile } from '../../../support/files/replace-file.js';
 import { shortenCause, type UnrepeatedFailure } from '../seeds/confirm-failures.js';
 
 /** Saves a worker's history in a new folder, so that no file of a local run lies beside it. Returns its path. */

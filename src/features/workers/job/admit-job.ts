@@ -3,7 +3,6 @@ import { ensureNodeCommandRunnable } from '../../../app/run/node-programs.js';
 import { splitCommand } from '../../../app/split-command.js';
 import { resolveSystemFlag } from '../../../app/system-argument.js';
 import { SYSTEMS } from '../../../banks/registry.js';
-import type { System } from '../../../banks/system/system.js';
 import type { Transport } from '../../../hosts/node-api/transport.js';
 import { escapeTerminal } from '../../../report/escape.js';
 import { SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
@@ -12,6 +11,7 @@ import type { NodeRun, PlannedNode, Scenario } from '../../../scenario/scenario.
 import { ScenarioError } from '../../../scenario/scenario-error.js';
 import { locatedPartsOf } from '../../../scenario/source-lines.js';
 import { VERSION } from '../../../support/package-root.js';
+import type { System } from '../../../system/system.js';
 import type { ScenarioSource } from '../../search/explore/scenario-source.js';
 import { rebuildGoModule } from '../../simulators/lockstep/wasi/go-modules.js';
 import { prepareNativeProgram } from '../../simulators/native/program.js';

@@ -3,7 +3,7 @@ import { findUnsupportedFault } from '../../../run/unsupported-faults.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { locatedPartsOf } from '../../../scenario/source-lines.js';
 import { VERSION } from '../../../support/package-root.js';
-import { PLACEHOLDER_START } from '../../../support/secret-placeholders.js';
+import { PLACEHOLDER_START } from '../../../support/secrets/secret-placeholders.js';
 import { hasConfigTemplates, whyConfigUntrusted } from '../../clusters/supervision/foreign-config.js';
 import { programOf } from '../../courses/program/section.js';
 import type { ScenarioSource } from '../../search/explore/scenario-source.js';

@@ -2,10 +2,10 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { locateExecutable } from '../../../support/executable-check.js';
-import { parseGoRunCommand } from '../../../support/go-command.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
-import { redactUrls } from '../../../support/redact.js';
+import { locateExecutable } from '../../../support/processes/executable-check.js';
+import { parseGoRunCommand } from '../../../support/processes/go-command.js';
+import { redactUrls } from '../../../support/secrets/redact.js';
 import {
   findFolderSources,
   findPythonModuleSources,
@@ -13,7 +13,7 @@ import {
   isCodeFile,
   kindOfPath,
   type SourceFiles,
-} from '../../../support/source-files.js';
+} from '../../../support/user-code/source-files.js';
 import { findTypeScriptLaunch } from '../../simulators/lockstep/typescript-launch.js';
 import { latestGoModule } from '../../simulators/lockstep/wasi/go-modules.js';
 import type { FileDigests, ProgramDigest } from './job-description.js';

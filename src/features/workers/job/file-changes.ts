@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { userCommandsOf } from '../../../run/user-programs.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { findSources } from '../../../support/source-files.js';
+import { findSources } from '../../../support/user-code/source-files.js';
 import { findProgramSources } from './digests.js';
 
 /** Returns the name of a file that has been written, replaced or removed since the watch began, if there is one. */

@@ -2,8 +2,8 @@ import { RUN_OPTIONS, VERDICT_OPTIONS } from '../../../app/options/option-table.
 import type { Requirements } from '../../../app/options/run-request.js';
 import { TRANSPORTS, type Transport } from '../../../hosts/node-api/transport.js';
 import { MAX_SCENARIO_NODES } from '../../../scenario/schema/nodes.js';
-import { closedRecord } from '../../../support/closed-record.js';
-import { isCertainlyValid } from '../../../support/schema-fast-path.js';
+import { closedRecord } from '../../../support/data/closed-record.js';
+import { isCertainlyValid } from '../../../support/data/schema-fast-path.js';
 import type { GeneratorInputs } from '../../search/explore/scenario-source.js';
 
 /**

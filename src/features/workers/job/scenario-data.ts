@@ -1,5 +1,5 @@
 import type { Scenario } from '../../../scenario/scenario.js';
-import { fingerprintOf } from '../../../support/fingerprint.js';
+import { fingerprintOf } from '../../../support/data/fingerprint.js';
 import { sha256Of } from './digests.js';
 
 /**

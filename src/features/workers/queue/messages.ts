@@ -1,5 +1,5 @@
 import { parseExactJson } from '../../../history/json/exact-json.js';
-import { isCertainlyValid } from '../../../support/schema-fast-path.js';
+import { isCertainlyValid } from '../../../support/data/schema-fast-path.js';
 import { JOB_ID_PATTERN } from './names.js';
 
 /** What a coordinator stores for its workers. The job's kind defines and validates the other fields. */

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { discardCommandCache } from '../../../support/command-cache.js';
+import { discardCommandCache } from '../../../support/files/command-cache.js';
 import { createCondition } from './condition.js';
 import type { QueueConnection } from './connection.js';
 import { type AnnouncedJob, createJobDirectory } from './job-directory.js';

@@ -6,11 +6,11 @@ import { UsageError } from '../../../app/usage-error.js';
 import { describeSchemaError } from '../../../history/io/schema-error.js';
 import { parseExactJson } from '../../../history/json/exact-json.js';
 import { maskDocument } from '../../../history/output-masking.js';
-import { closedRecord } from '../../../support/closed-record.js';
+import { closedRecord } from '../../../support/data/closed-record.js';
+import { createAjv } from '../../../support/data/schema-fast-path.js';
+import { formatByteLimit, readBounded } from '../../../support/files/read-bounded.js';
+import { replaceFile } from '../../../support/files/replace-file.js';
 import { VERSION } from '../../../support/package-root.js';
-import { formatByteLimit, readBounded } from '../../../support/read-bounded.js';
-import { replaceFile } from '../../../support/replace-file.js';
-import { createAjv } from '../../../support/schema-fast-path.js';
 import { type Exploration, toSeedBatch } from '../../search/explore/exploration.js';
 import {
   type ExplorationShard,

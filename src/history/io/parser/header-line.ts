@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ErrorObject, ValidateFunction } from 'ajv';
+import { createAjv, isCertainlyValid } from '../../../support/data/schema-fast-path.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
-import { createAjv, isCertainlyValid } from '../../../support/schema-fast-path.js';
 import { validateGroups } from '../../groups.js';
 import { GROUPED_HISTORY_FORMAT, type Header, HISTORY_FORMAT } from '../../header.js';
 import { parseExactJson } from '../../json/exact-json.js';

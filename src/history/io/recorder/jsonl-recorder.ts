@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import { stringifyExactJson } from '../../../support/exact-numbers.js';
-import { createPlaceholderWriter } from '../../../support/secret-placeholders.js';
+import { createPlaceholderWriter } from '../../../support/secrets/secret-placeholders.js';
 import type { CreateRecorder, Recorder } from '../../recorder.js';
 import { BYTES_PER_CHECKPOINT, EVENTS_PER_CHECKPOINT, formatCheckpointPrefix, formatCrcSuffix } from '../checkpoint.js';
 import { createEventLineWriter } from './line-writer.js';

@@ -1,6 +1,6 @@
 import { closeSync, fsyncSync, openSync, writeSync } from 'node:fs';
 import { constants, gzipSync } from 'node:zlib';
-import { withErrorPath } from '../../../support/error-path.js';
+import { withErrorPath } from '../../../support/files/error-path.js';
 import type { HistorySink } from '../../recorder.js';
 import { HistoryError } from '../errors.js';
 

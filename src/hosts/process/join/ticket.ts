@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { TICKET_PREFIX } from '../../../support/redact.js';
+import { TICKET_PREFIX } from '../../../support/secrets/redact.js';
 
 /** What `touchstone join` needs to find a run and to prove that it may start one of its nodes. */
 export interface Ticket {

@@ -1,5 +1,5 @@
 import { Console } from 'node:console';
-import { formatUserException, summarizeException } from '../../../support/call-site.js';
+import { formatUserException, summarizeException } from '../../../support/user-code/call-site.js';
 import { createMemoryDisk } from '../../node-api/memory-disk.js';
 import type { Message } from '../../node-api/message.js';
 import type { NodeProgram } from '../../node-api/program.js';

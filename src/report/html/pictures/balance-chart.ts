@@ -1,4 +1,4 @@
-import { truncateText } from '../../../support/format-text.js';
+import { truncateText } from '../../../support/text/format-text.js';
 import { createRankScale, GLYPH_WIDTH, renderSvg, svgElement, svgPolyline } from './figure.js';
 
 /** The expected value from an event on. Operations in progress widen it to the range from `min` to `max`. */

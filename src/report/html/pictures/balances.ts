@@ -1,10 +1,14 @@
-import { nodeAt } from '../../../../checkers/analysis/incarnations.js';
-import { observedBalancesOf } from '../../../../checkers/analysis/observed-balances.js';
-import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
-import { reportedPostingsOf } from '../../../../checkers/analysis/postings.js';
-import { transferOutcomesOf } from '../../../../checkers/analysis/transfer-outcomes.js';
-import { balanceChangeOf, rejectedAt, transferRequestsOf } from '../../../../checkers/analysis/transfer-requests.js';
-import type { Violation } from '../../../../checkers/core/verdict.js';
+import type { Violation } from '../../../../checkers/base/verdict.js';
+import { observedBalancesOf } from '../../../../checkers/evidence/bank/observed-balances.js';
+import { reportedPostingsOf } from '../../../../checkers/evidence/bank/postings.js';
+import { transferOutcomesOf } from '../../../../checkers/evidence/bank/transfer-outcomes.js';
+import {
+  balanceChangeOf,
+  rejectedAt,
+  transferRequestsOf,
+} from '../../../../checkers/evidence/bank/transfer-requests.js';
+import { clientOperationsOf } from '../../../../checkers/evidence/calls/operations.js';
+import { nodeAt } from '../../../../checkers/evidence/events/incarnations.js';
 import type { History } from '../../../history/history.js';
 import { traitsOf } from '../../../history/traits.js';
 import { type ExpectedStep, type ReportedValue, renderBalanceChart } from './balance-chart.js';

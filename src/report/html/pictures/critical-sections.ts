@@ -1,6 +1,6 @@
-import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
-import { formatIncarnation, runMilestonesOf } from '../../../../checkers/analysis/incarnations.js';
-import type { Violation } from '../../../../checkers/core/verdict.js';
+import type { Violation } from '../../../../checkers/base/verdict.js';
+import { rowsOfKind } from '../../../../checkers/evidence/events/event-index.js';
+import { formatIncarnation, runMilestonesOf } from '../../../../checkers/evidence/events/incarnations.js';
 import type { MutualExclusionSpec } from '../../../history/header.js';
 import type { History } from '../../../history/history.js';
 import { readNamedField } from '../../../history/rename.js';

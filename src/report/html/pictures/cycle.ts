@@ -1,5 +1,5 @@
-import type { CycleDetails, CycleTransaction } from '../../../../checkers/core/violation-details.js';
-import { pluralize } from '../../../support/pluralize.js';
+import type { CycleDetails, CycleTransaction } from '../../../../checkers/base/violation-details.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import { clipHtml, renderFigure } from './figure.js';
 
 const EDGE_NAMES: Record<CycleTransaction['edge']['type'], string> = {

@@ -1,4 +1,4 @@
-import { truncateText } from '../../../support/format-text.js';
+import { truncateText } from '../../../support/text/format-text.js';
 import { escapeXml, escapeXmlData } from '../../escape.js';
 
 /** Wraps a picture with its title and caption, which are plain text. */

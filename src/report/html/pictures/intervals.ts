@@ -1,4 +1,4 @@
-import { truncateText } from '../../../support/format-text.js';
+import { truncateText } from '../../../support/text/format-text.js';
 import { createRankScale, GLYPH_WIDTH, renderSvg, svgElement, svgPolyline } from './figure.js';
 
 /** A span of events on a lane. */

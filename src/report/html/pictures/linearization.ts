@@ -1,5 +1,5 @@
-import type { OrderDetails, OrderedOperation } from '../../../../checkers/core/violation-details.js';
-import { pluralize } from '../../../support/pluralize.js';
+import type { OrderDetails, OrderedOperation } from '../../../../checkers/base/violation-details.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import { clipHtml, renderFigure } from './figure.js';
 import { formatPlace, type PictureInterval, renderIntervals } from './intervals.js';
 

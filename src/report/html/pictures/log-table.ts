@@ -1,4 +1,4 @@
-import { pluralize } from '../../../support/pluralize.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import { clipHtml } from './figure.js';
 
 /** One position in the logs of a cluster, with what each node did there. */

@@ -1,11 +1,11 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Checker } from '../../../../checkers/core/checker.js';
-import { runChecker } from '../../../../checkers/core/run-checker.js';
+import type { Checker } from '../../../../checkers/base/checker.js';
 import { moneyConservation } from '../../../../checkers/money-conservation/checker.js';
 import { linearizability } from '../../../../checkers/more/linearizability/checker.js';
 import { serializability } from '../../../../checkers/serializability/checker.js';
+import { runChecker } from '../../../../checkers/verdict/run-checker.js';
 import { readLog } from '../../../history/logs/read-log.js';
 import { RECORDED_SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
 import { runInSimulation } from '../../../run/simulate-in-memory.js';

@@ -1,4 +1,4 @@
-import type { Violation } from '../../../../checkers/core/verdict.js';
+import type { Violation } from '../../../../checkers/base/verdict.js';
 import type { History } from '../../../history/history.js';
 import { renderBalancePicture } from './balances.js';
 import { renderCriticalSectionsPicture } from './critical-sections.js';

@@ -1,5 +1,5 @@
-import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
-import type { Violation } from '../../../../checkers/core/verdict.js';
+import type { Violation } from '../../../../checkers/base/verdict.js';
+import { clientOperationsOf } from '../../../../checkers/evidence/calls/operations.js';
 import type { History } from '../../../history/history.js';
 import { sumExact, toExactNumber } from '../../../support/exact-numbers.js';
 import { type ReportedValue, renderBalanceChart } from './balance-chart.js';

@@ -1,16 +1,16 @@
-import { rowsOfKind, txAt } from '../../../../checkers/analysis/event-index.js';
-import { nodeAt } from '../../../../checkers/analysis/incarnations.js';
-import { oncePerHistory } from '../../../../checkers/analysis/once-per-history.js';
+import { oncePerHistory } from '../../../../checkers/base/once-per-history.js';
+import type { Violation } from '../../../../checkers/base/verdict.js';
+import { isChosen } from '../../../../checkers/engines/paxos/state.js';
+import { type PaxosTrace, paxosTraceOf, transactionNamedBy } from '../../../../checkers/engines/paxos/trace.js';
+import { reportedBlocksOf, reportedPostingsOf } from '../../../../checkers/evidence/bank/postings.js';
+import { rowsOfKind, txAt } from '../../../../checkers/evidence/events/event-index.js';
+import { nodeAt } from '../../../../checkers/evidence/events/incarnations.js';
 import {
   formatPaxosValue,
   type PaxosValue,
   parseInstances,
   parseVotedValue,
-} from '../../../../checkers/analysis/paxos-fields.js';
-import { reportedBlocksOf, reportedPostingsOf } from '../../../../checkers/analysis/postings.js';
-import type { Violation } from '../../../../checkers/core/verdict.js';
-import { type PaxosTrace, paxosTraceOf, transactionNamedBy } from '../../../../checkers/diagnosis/paxos-trace.js';
-import { isChosen } from '../../../../checkers/more/consensus/state.js';
+} from '../../../../checkers/evidence/protocols/paxos-fields.js';
 import { holdersOf } from '../../../history/groups.js';
 import type { History } from '../../../history/history.js';
 import { getOrCreate } from '../../../support/collections.js';

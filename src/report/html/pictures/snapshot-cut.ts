@@ -1,12 +1,12 @@
-import { oncePerHistory } from '../../../../checkers/analysis/once-per-history.js';
-import type { Violation } from '../../../../checkers/core/verdict.js';
+import { oncePerHistory } from '../../../../checkers/base/once-per-history.js';
+import type { Violation } from '../../../../checkers/base/verdict.js';
 import type { ObservedSnapshot, SnapshotPart } from '../../../../checkers/snapshot-consistency/analysis.js';
 import { readCollected } from '../../../../checkers/snapshot-consistency/collected.js';
 import { readSnapshots } from '../../../../checkers/snapshot-consistency/read-snapshots.js';
 import type { History } from '../../../history/history.js';
 import { type ExactNumber, sumExact } from '../../../support/exact-numbers.js';
-import { truncateText } from '../../../support/format-text.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { truncateText } from '../../../support/text/format-text.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import {
   clipHtml,
   createRankScale,

@@ -1,4 +1,4 @@
-import { oncePerHistory } from '../../../../checkers/analysis/once-per-history.js';
+import { oncePerHistory } from '../../../../checkers/base/once-per-history.js';
 import { NODE_KINDS } from '../../../history/event.js';
 import type { History } from '../../../history/history.js';
 import type { DiagramRow } from '../../explanation/diagram-rows.js';

@@ -1,4 +1,4 @@
-import { pluralize } from '../../../support/pluralize.js';
+import { pluralize } from '../../../support/text/pluralize.js';
 import { escapeTerminal } from '../../escape.js';
 import { clientsFirst } from '../lane-order.js';
 import type { UnpackedHistory } from './unpack.js';

@@ -1,4 +1,4 @@
-import { formatThousands } from '../../../support/pluralize.js';
+import { formatThousands } from '../../../support/text/pluralize.js';
 import { formatTimestamp } from '../../format.js';
 import type { PlacedLog } from '../packed-format.js';
 import type { UnpackedHistory } from './unpack.js';

@@ -1,4 +1,4 @@
-import { formatThousands } from '../../../support/pluralize.js';
+import { formatThousands } from '../../../support/text/pluralize.js';
 import { eventActor } from '../../describe-event.js';
 import { labelEvent } from '../../explanation/event-label.js';
 import { describeListedEvent, loadWithCause } from './details.js';

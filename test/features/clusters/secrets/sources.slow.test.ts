@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { run as runFromLibrary } from '../../../../src/api/run.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
-import { quoteForSh } from '../../../../src/support/quote-for-sh.js';
-import { resetSecrets } from '../../../../src/support/redact.js';
+import { quoteForSh } from '../../../../src/support/processes/quote-for-sh.js';
+import { resetSecrets } from '../../../../src/support/secrets/redact.js';
 import { runCli } from '../../../support/cli/run-cli.js';
 import { unpackPage } from '../../../support/report/unpack-page.js';
 

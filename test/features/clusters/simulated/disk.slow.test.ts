@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { planGeneratedSource } from '../../../../bench/generated-source.js';
-import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
+import { violatedRules } from '../../../../checkers/verdict/expected-verdict.js';
 import { scenarioOfSeed } from '../../../../src/features/search/explore/scenario-source.js';
 import { checkInSimulation } from '../../../../src/run/simulate-in-memory.js';
 import { runCli } from '../../../support/cli/run-cli.js';

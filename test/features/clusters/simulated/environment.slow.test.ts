@@ -1,8 +1,8 @@
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { findCacheRoot } from '../../../../src/support/files/user-cache.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
-import { findCacheRoot } from '../../../../src/support/user-cache.js';
 import { runCli } from '../../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';

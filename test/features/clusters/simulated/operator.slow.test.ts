@@ -2,8 +2,8 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { load } from 'js-yaml';
-import { concludeRun } from '../../../../checkers/core/obligations/conclude.js';
-import { obligate } from '../../../../checkers/core/obligations/obligation.js';
+import { obligate } from '../../../../checkers/base/obligation.js';
+import { concludeRun } from '../../../../checkers/verdict/obligations/conclude.js';
 import { whyNoNamespaces } from '../../../../src/features/clusters/members/requirements.js';
 import type { Exploration } from '../../../../src/features/search/explore/exploration.js';
 import { tallyRun } from '../../../../src/features/search/explore/tally.js';

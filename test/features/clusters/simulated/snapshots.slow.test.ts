@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
+import { rowsOfKind } from '../../../../checkers/evidence/events/event-index.js';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { takeStartupNotes } from '../../../../src/features/simulators/native/slow-startups.js';
 import {
@@ -15,7 +15,7 @@ import { digestRun } from '../../../../src/run/divergence.js';
 import { openScenario } from '../../../../src/run/open-scenario.js';
 import { recordInSimulation } from '../../../../src/run/simulate-in-memory.js';
 import type { Scenario } from '../../../../src/scenario/scenario.js';
-import { discardCommandCache } from '../../../../src/support/command-cache.js';
+import { discardCommandCache } from '../../../../src/support/files/command-cache.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';

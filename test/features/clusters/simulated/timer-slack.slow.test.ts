@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
+import { rowsOfKind } from '../../../../checkers/evidence/events/event-index.js';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { openScenario } from '../../../../src/run/open-scenario.js';
 import { recordInSimulation } from '../../../../src/run/simulate-in-memory.js';

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
+import { violatedRules } from '../../../../checkers/verdict/expected-verdict.js';
 import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
 import { findMissingServer, whyNoNamespaces } from '../../../../src/features/clusters/members/requirements.js';
 import { measureMemberProfile } from '../../../../src/features/search/generate/member-pilot.js';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { concludeRun } from '../../../../checkers/core/obligations/conclude.js';
-import { runCheckers } from '../../../../checkers/core/run-checkers.js';
+import { concludeRun } from '../../../../checkers/verdict/obligations/conclude.js';
+import { runCheckers } from '../../../../checkers/verdict/run-checkers.js';
 import { snapshotBank } from '../../../../src/banks/snapshot-bank/system.js';
 import { courseOf } from '../../../../src/features/courses/banks/courses.js';
 import { parseHistory } from '../../../../src/history/io/read.js';

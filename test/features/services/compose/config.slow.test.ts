@@ -11,7 +11,7 @@ import {
 } from '../../../../src/features/services/compose/repository.js';
 import type { ComposeService } from '../../../../src/features/services/compose/service-fields.js';
 import { selectByProfiles } from '../../../../src/features/services/compose/services.js';
-import { whyNotRunnable } from '../../../../src/support/executable-check.js';
+import { whyNotRunnable } from '../../../../src/support/processes/executable-check.js';
 import { createMemoryRepository, listComposeProjects, writeComposeProject } from '../../../support/compose-projects.js';
 
 const testWithCompose = whyNotRunnable('docker-compose') !== undefined && !process.env.CI ? test.skip : test;

@@ -1,7 +1,7 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
+import { rowsOfKind } from '../../../../checkers/evidence/events/event-index.js';
 import type { ComparisonSummary } from '../../../../src/features/services/report/comparison.js';
 import { readHistoryFile } from '../../../../src/history/io/read.js';
 import { WORK_CHANNEL, type WorkEvent } from '../../../../src/support/work-channel.js';

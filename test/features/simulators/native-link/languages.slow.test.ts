@@ -1,4 +1,4 @@
-import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
+import { violatedRules } from '../../../../checkers/verdict/expected-verdict.js';
 import { shrink } from '../../../../src/features/search/shrink/shrink.js';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { repeatThoroughly } from '../../../../src/run/determinism.js';

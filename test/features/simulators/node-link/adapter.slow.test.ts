@@ -10,7 +10,7 @@ import {
 } from '../../../../src/features/simulators/machine-simulator.js';
 import type { TcpSegment } from '../../../../src/features/simulators/network/packets.js';
 import type { HostListener } from '../../../../src/hosts/host.js';
-import { inheritForNode } from '../../../../src/support/inherited-variables.js';
+import { inheritForNode } from '../../../../src/support/processes/inherited-variables.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'adapter-link-'));
 afterAll(() => {

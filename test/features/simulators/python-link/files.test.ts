@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
+import { rowsOfKind } from '../../../../checkers/evidence/events/event-index.js';
 import { testWithLanguages } from '../../../support/examples/languages.js';
 import { usePythonPrograms } from '../../../support/examples/python-programs.js';
 

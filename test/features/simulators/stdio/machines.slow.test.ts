@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
-import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
+import { rowsOfKind } from '../../../../checkers/evidence/events/event-index.js';
+import { violatedRules } from '../../../../checkers/verdict/expected-verdict.js';
 import { runSelectedChecks } from '../../../../src/app/history-report.js';
 import { shrink } from '../../../../src/features/search/shrink/shrink.js';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';

@@ -1,4 +1,4 @@
-import type { IsolationLevel } from '../../../../checkers/serializability/levels.js';
+import type { IsolationLevel } from '../../../../checkers/engines/transactions/levels.js';
 import type { DataModel } from '../log.js';
 import {
   createAbortedReadDatabase,

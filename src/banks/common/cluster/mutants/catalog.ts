@@ -1,4 +1,4 @@
-import type { MutantDefinition } from '../../../system/mutant.js';
+import type { MutantDefinition } from '../../../../system/mutant.js';
 import { PAXOS_BUGS } from './consensus.js';
 import { ACCOUNT_LOCK_BUGS } from './locks.js';
 import { PARTICIPANT_BUGS } from './participant.js';

@@ -1,4 +1,4 @@
-import type { MutantDefinition } from '../../../system/mutant.js';
+import type { MutantDefinition } from '../../../../system/mutant.js';
 
 /** Bugs in Paxos: elections, voting and view changes. */
 export const PAXOS_BUGS: Record<string, MutantDefinition> = {

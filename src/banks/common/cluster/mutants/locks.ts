@@ -1,4 +1,4 @@
-import type { MutantDefinition } from '../../../system/mutant.js';
+import type { MutantDefinition } from '../../../../system/mutant.js';
 
 /** Bugs in the locking of accounts. */
 export const ACCOUNT_LOCK_BUGS: Record<string, MutantDefinition> = {

@@ -1,4 +1,4 @@
-import type { MutantDefinition } from '../../../system/mutant.js';
+import type { MutantDefinition } from '../../../../system/mutant.js';
 
 /** Bugs in how a cluster handles its own side of a transfer. */
 export const PARTICIPANT_BUGS: Record<string, MutantDefinition> = {

@@ -1,4 +1,4 @@
-import type { MutantDefinition } from '../../../system/mutant.js';
+import type { MutantDefinition } from '../../../../system/mutant.js';
 
 /** Bugs in durability, crash recovery, checkpoints and catch-up. */
 export const LOG_RECOVERY_BUGS: Record<string, MutantDefinition> = {

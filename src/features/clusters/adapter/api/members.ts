@@ -1,6 +1,6 @@
 import type { FaultKind } from '../../../../history/fault-kinds.js';
 import { parseDuration } from '../../../../hosts/node-api/duration.js';
-import type { MachineChange } from '../../../../run/faults/fault.js';
+import type { MachineChange } from '../../../../system/faults/fault.js';
 import type { PrintsSection } from './prints.js';
 import type { DeclaredRequest } from './requests.js';
 

@@ -1,8 +1,8 @@
 import { nodeTransferOperation } from '../../../../banks/common/node-transfer.js';
-import type { EndedOperation } from '../../../../banks/system/system.js';
 import type { Body } from '../../../../hosts/node-api/message.js';
-import type { ClientProgram } from '../../../../run/clients/operation.js';
 import { hasSubsetSum } from '../../../../support/subset-sum.js';
+import type { ClientProgram } from '../../../../system/clients/operation.js';
+import type { EndedOperation } from '../../../../system/system.js';
 
 /** The operations of the course banks as an adapter serves them. A result has what the client knew, besides the reply. */
 

@@ -1,8 +1,8 @@
 import { resolveBankConfig } from '../../../../banks/bank/config.js';
 import { bank } from '../../../../banks/bank/system.js';
 import { initialBalanceSchema, resolveInitialBalances } from '../../../../banks/common/per-node-config.js';
-import type { System } from '../../../../banks/system/system.js';
 import type { MessageSpec, SystemSpec } from '../../../../history/header.js';
+import type { System } from '../../../../system/system.js';
 import type { MembersSection } from '../../adapter/api/members.js';
 import { reflectsAllChanges } from './operations.js';
 

@@ -5,7 +5,7 @@
 
 import { readdir, readFile, readlink, realpath } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { readUtilityOutput } from '../../../../support/child-processes.js';
+import { readUtilityOutput } from '../../../../support/processes/child-processes.js';
 import { type ListeningSocket, readSocketTable, TCP_ESTABLISHED, TCP_LISTEN } from '../../members/listening-ports.js';
 import { listDescendants, readOpenFiles } from '../process-tree.js';
 import type { HeldSocket } from './server-ownership.js';

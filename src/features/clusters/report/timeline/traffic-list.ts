@@ -6,7 +6,7 @@ import type { PackedExchange, PackedTraffic } from '../../../../report/html/pack
 import { byId, createElement } from '../../../../report/html/timeline/dom.js';
 import { onNavigate, parseAddress } from '../../../../report/html/timeline/navigation.js';
 import type { UnpackedHistory } from '../../../../report/html/timeline/unpack.js';
-import { formatThousands, pluralize } from '../../../../support/pluralize.js';
+import { formatThousands, pluralize } from '../../../../support/text/pluralize.js';
 
 /** The list has this many lines at a time, however many exchanges there are. */
 const PAGE_LENGTH = 300;

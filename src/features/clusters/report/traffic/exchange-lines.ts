@@ -5,7 +5,7 @@ import { describeExchangeOutcome } from '../../../../report/exchange-text.js';
 import type { LineText } from '../../../../report/explanation/step.js';
 import { formatMilliseconds } from '../../../../report/format.js';
 import { addIfAbsent, getOrCreate } from '../../../../support/collections.js';
-import { truncateText } from '../../../../support/format-text.js';
+import { truncateText } from '../../../../support/text/format-text.js';
 import { serverKindOf } from '../../traffic/protocols.js';
 import type { WireActivity } from './rank-tasks.js';
 import type { WireCall } from './tasks.js';

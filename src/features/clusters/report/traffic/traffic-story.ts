@@ -1,6 +1,6 @@
-import { askedNodeOf } from '../../../../../checkers/analysis/asked-members.js';
-import { rowsOfKind } from '../../../../../checkers/analysis/event-index.js';
-import type { Violation } from '../../../../../checkers/core/verdict.js';
+import type { Violation } from '../../../../../checkers/base/verdict.js';
+import { rowsOfKind } from '../../../../../checkers/evidence/events/event-index.js';
+import { askedNodeOf } from '../../../../../checkers/evidence/members/asked-members.js';
 import { ADAPTER_NAME, HARNESS } from '../../../../history/event.js';
 import type { CapturedTraffic, TrafficExchange } from '../../../../history/exchange.js';
 import { findFaultKind } from '../../../../history/fault-kinds.js';

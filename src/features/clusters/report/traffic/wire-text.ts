@@ -1,5 +1,5 @@
 import type { TrafficExchange } from '../../../../history/exchange.js';
-import { truncateText } from '../../../../support/format-text.js';
+import { truncateText } from '../../../../support/text/format-text.js';
 import { serverKindOf } from '../../traffic/protocols.js';
 
 /** Heuristics on the text of requests and replies. They decide what a report shows, and never affect a verdict. */

@@ -1,6 +1,6 @@
 /** Reads what a MySQL server sends. A result has the same wording as one of PostgreSQL, such as `UPDATE 1` or `2 rows`. */
 
-import { pluralize } from '../../../../support/pluralize.js';
+import { pluralize } from '../../../../support/text/pluralize.js';
 import { type Parsing, UndecodableError } from '../byte-stream.js';
 import { type ConnectionSide, type DecodedMessage, joinPresent, rememberLatest, type TextClipper } from '../decoder.js';
 import { WIRE_MASK } from '../masking.js';

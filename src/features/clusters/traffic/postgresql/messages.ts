@@ -1,8 +1,8 @@
 /** The messages of PostgreSQL's protocol, and the text of their results. */
 
 import { isSecretField } from '../../../../history/secret-fields.js';
-import { pluralize } from '../../../../support/pluralize.js';
-import { createMasker } from '../../../../support/redact.js';
+import { createMasker } from '../../../../support/secrets/redact.js';
+import { pluralize } from '../../../../support/text/pluralize.js';
 import { type ByteStream, type Parsing, UndecodableError } from '../byte-stream.js';
 import { type DecodedMessage, joinPresent, type TextClipper } from '../decoder.js';
 import { formatResultRow, formatSqlResult } from '../sql/results.js';

@@ -1,8 +1,8 @@
 import { JOINT_ACCOUNT } from '../../../../banks/branch-bank/config.js';
-import { readSystemSpec } from '../../../../banks/system/spec-file.js';
 import type { EventLine } from '../../../../history/event.js';
 import type { CheckRequest, Header, SystemSpec } from '../../../../history/header.js';
 import type { PrintedDamage } from '../../../../history/printed-damage.js';
+import { readSystemSpec } from '../../../../system/spec-file.js';
 import { createOutputHeader } from '../common/output-header.js';
 import type { BankFile } from './bank-file.js';
 

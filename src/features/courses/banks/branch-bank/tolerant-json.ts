@@ -1,4 +1,4 @@
-import { truncateText } from '../../../../support/format-text.js';
+import { truncateText } from '../../../../support/text/format-text.js';
 import { type AssignmentFile, AssignmentInputError } from '../../course/assignment.js';
 
 /** A parsed value and the line on which it starts. Numbers are kept as text. */

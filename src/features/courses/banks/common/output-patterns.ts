@@ -1,5 +1,5 @@
-import { didYouMean } from '../../../../support/did-you-mean.js';
-import { stripLinePrefix } from '../../../../support/line-prefix.js';
+import { didYouMean } from '../../../../support/text/did-you-mean.js';
+import { stripLinePrefix } from '../../../../support/text/line-prefix.js';
 import { type AssignmentFile, AssignmentInputError, OutputPatternError } from '../../course/assignment.js';
 import type { Course } from '../../course/course.js';
 import { type PatternFields, type PatternKind, TRANSFER_FIELDS } from './pattern-kinds.js';

@@ -1,6 +1,6 @@
-import { readSystemSpec } from '../../../../banks/system/spec-file.js';
-import { truncateText } from '../../../../support/format-text.js';
-import { pluralize } from '../../../../support/pluralize.js';
+import { truncateText } from '../../../../support/text/format-text.js';
+import { pluralize } from '../../../../support/text/pluralize.js';
+import { readSystemSpec } from '../../../../system/spec-file.js';
 import { draftOutputPatterns } from '../../reader/draft-patterns.js';
 import type { TokenizedLine } from '../../reader/facts.js';
 import type { OutputContext } from '../../reader/tokens.js';

@@ -1,6 +1,6 @@
 import { resolveLedgerConfig } from '../../../../banks/mutex-ledger/config.js';
-import { readSystemSpec } from '../../../../banks/system/spec-file.js';
 import type { PrintedDamage } from '../../../../history/printed-damage.js';
+import { readSystemSpec } from '../../../../system/spec-file.js';
 import { type AssignmentFile, AssignmentInputError, type InputSettings } from '../../course/assignment.js';
 import type { OutputFact } from '../../reader/facts.js';
 import { tokenizeOutput } from '../../reader/logical-lines.js';

@@ -1,4 +1,4 @@
-import { didYouMean } from '../../../../support/did-you-mean.js';
+import { didYouMean } from '../../../../support/text/did-you-mean.js';
 
 /** Finds the notes in the rows of an assignment input. A cell that might be a command is left for the parser to judge. */
 

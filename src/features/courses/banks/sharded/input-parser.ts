@@ -1,4 +1,4 @@
-import { didYouMean } from '../../../../support/did-you-mean.js';
+import { didYouMean } from '../../../../support/text/did-you-mean.js';
 import { AssignmentInputError } from '../../course/assignment.js';
 import { transferTupleKey } from '../../reader/transfer-tuple.js';
 import { type InputCell, type InputRow, parseInputRows } from './input-rows.js';

@@ -1,6 +1,6 @@
 import { configureClusterBank, createClusterLookup } from '../../../../banks/common/cluster/config.js';
 import type { LayoutFlags, ProblemOfFile } from '../../../../banks/reshard/problem-of-file.js';
-import { pluralize } from '../../../../support/pluralize.js';
+import { pluralize } from '../../../../support/text/pluralize.js';
 import { type AssignmentFile, AssignmentInputError } from '../../course/assignment.js';
 import { BankLayoutError, inferBankLayouts } from './bank-layout.js';
 import { parseTransferSets, type TransferSet } from './input-parser.js';

@@ -1,4 +1,4 @@
-import { formatThousands } from '../../../../support/pluralize.js';
+import { formatThousands } from '../../../../support/text/pluralize.js';
 import { AssignmentInputError } from '../../course/assignment.js';
 import { detectDelimiter, mightBeCommand, removeNotes, splitColumns } from './input-columns.js';
 

@@ -1,6 +1,6 @@
-import { readSystemSpec } from '../../../../banks/system/spec-file.js';
 import { displayNameOfAccount } from '../../../../history/account-names.js';
 import type { PrintedDamage } from '../../../../history/printed-damage.js';
+import { readSystemSpec } from '../../../../system/spec-file.js';
 import {
   type AssignmentFile,
   AssignmentInputError,

@@ -1,7 +1,7 @@
 import { evaluateMoves } from '../../../../banks/reshard/evaluate.js';
 import { maxClusterSize, type ReshardPlan } from '../../../../banks/reshard/problem.js';
-import { DEFAULT_IMBALANCE } from '../../../../banks/system/resharding.js';
-import { formatThousands, pluralize } from '../../../../support/pluralize.js';
+import { formatThousands, pluralize } from '../../../../support/text/pluralize.js';
+import { DEFAULT_IMBALANCE } from '../../../../system/resharding.js';
 import type { TransferTuple } from '../../reader/transfer-tuple.js';
 import { type BankLayout, clusterIndexOf } from './bank-layout.js';
 import type { PrintedMove } from './reshard-parser.js';

@@ -1,5 +1,5 @@
-import { DEFAULT_RESHARD_WINDOW } from '../../../../banks/system/resharding.js';
-import { pluralize } from '../../../../support/pluralize.js';
+import { pluralize } from '../../../../support/text/pluralize.js';
+import { DEFAULT_RESHARD_WINDOW } from '../../../../system/resharding.js';
 import type { TransferTuple } from '../../reader/transfer-tuple.js';
 import type { NodeAvailability } from './availability.js';
 import { accountExists } from './balance-recorder.js';

@@ -2,7 +2,7 @@ import { type ClusterBankConfig, createClusterLookup } from '../../../../banks/c
 import { formatReshardPlan, formatTriplet } from '../../../../banks/reshard/format.js';
 import type { PlannedMove, ReshardPlan } from '../../../../banks/reshard/problem.js';
 import type { EventLine } from '../../../../history/event.js';
-import { formatThousands, pluralize } from '../../../../support/pluralize.js';
+import { formatThousands, pluralize } from '../../../../support/text/pluralize.js';
 
 /** Follows the plans and moves of a run, for PrintReshard and ExecuteReshard. */
 export function createReshardPrinter(config: ClusterBankConfig) {

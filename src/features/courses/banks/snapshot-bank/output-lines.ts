@@ -1,4 +1,4 @@
-import { stripLinePrefix } from '../../../../support/line-prefix.js';
+import { stripLinePrefix } from '../../../../support/text/line-prefix.js';
 import type { UnreadLine } from '../common/unread-lines.js';
 
 /** A trimmed, nonblank line. */

@@ -1,9 +1,9 @@
-import { readSystemSpec } from '../../../../banks/system/spec-file.js';
 import type { Header, SystemSpec } from '../../../../history/header.js';
 import type { PrintedTotal } from '../../../../history/printed-damage.js';
-import { truncateText } from '../../../../support/format-text.js';
 import { sum } from '../../../../support/numbers.js';
-import { pluralize } from '../../../../support/pluralize.js';
+import { truncateText } from '../../../../support/text/format-text.js';
+import { pluralize } from '../../../../support/text/pluralize.js';
+import { readSystemSpec } from '../../../../system/spec-file.js';
 import { type AssignmentFile, AssignmentInputError } from '../../course/assignment.js';
 import { createOutputHeader } from '../common/output-header.js';
 import { historyOfUnreadLines, type UnreadLine } from '../common/unread-lines.js';

@@ -1,8 +1,8 @@
 import { createBoundedLog } from '../../../../hosts/process/bounded-log.js';
 import { createLogWindow, quoteLogTail } from '../../../../hosts/process/log-tail.js';
-import { decodeLossily } from '../../../../support/plain-text.js';
-import { maskSecrets } from '../../../../support/redact.js';
-import { createPlaceholderWriter } from '../../../../support/secret-placeholders.js';
+import { maskSecrets } from '../../../../support/secrets/redact.js';
+import { createPlaceholderWriter } from '../../../../support/secrets/secret-placeholders.js';
+import { decodeLossily } from '../../../../support/text/plain-text.js';
 import { MAX_PROGRAM_OUTPUT, type ProgramEnd } from '../program-host.js';
 import type { WholeProgram } from '../whole-program.js';
 

@@ -7,7 +7,7 @@ import {
   tokenOfText,
   type ValueToken,
 } from '../../../../history/transactions/tokens.js';
-import { findUnicodeSpace } from '../../../../support/unicode-spaces.js';
+import { findUnicodeSpace } from '../../../../support/text/unicode-spaces.js';
 import { canonicalEdnNumber, MAX_NUMBER_DIGITS } from './numbers.js';
 import { canonicalEdnCharacter, parseEdnString, parseJsonStringLiteral } from './strings.js';
 

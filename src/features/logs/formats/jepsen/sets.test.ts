@@ -1,5 +1,5 @@
-import { runChecker } from '../../../../../checkers/core/run-checker.js';
 import { serializability } from '../../../../../checkers/serializability/checker.js';
+import { runChecker } from '../../../../../checkers/verdict/run-checker.js';
 import { formatImportedTransactions } from '../../../../../test/support/history/format-transactions.js';
 import { createLogSource } from '../../../../history/logs/source.js';
 import { readJepsen } from './read.js';

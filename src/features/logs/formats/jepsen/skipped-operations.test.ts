@@ -1,4 +1,4 @@
-import { runCheckers } from '../../../../../checkers/core/run-checkers.js';
+import { runCheckers } from '../../../../../checkers/verdict/run-checkers.js';
 import { createLogSource } from '../../../../history/logs/source.js';
 import { qualifyImportedChecks } from '../../../../run/imported-checks.js';
 import { readJepsen } from './read.js';

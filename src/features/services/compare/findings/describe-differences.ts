@@ -1,4 +1,4 @@
-import type { StateDifference } from '../../../../../checkers/core/violation-details.js';
+import type { StateDifference } from '../../../../../checkers/base/violation-details.js';
 import { maskQuotedData, nameStoredField } from '../../../../history/output-masking.js';
 import { clipWireText } from '../../../../history/secret-fields.js';
 import type { TrialEvent } from '../../../../history/trial-events.js';

@@ -1,18 +1,18 @@
-import { type Diagnosis, failingStep, step } from '../../../../../checkers/core/findings.js';
-import type { Verdict, Violation } from '../../../../../checkers/core/verdict.js';
+import { type Diagnosis, failingStep, step } from '../../../../../checkers/base/findings.js';
+import type { Verdict, Violation } from '../../../../../checkers/base/verdict.js';
 import type {
   ComparedRun,
   ComparisonDetails,
   StateDifference,
-} from '../../../../../checkers/core/violation-details.js';
+} from '../../../../../checkers/base/violation-details.js';
 import { formatReportedErrorRow } from '../../../../../checkers/diagnosis/error-rows.js';
 import { USER_ARGUMENT, userOfArguments } from '../../../../history/event.js';
 import type { History } from '../../../../history/history.js';
 import { canonicalJson } from '../../../../history/json/exact-json.js';
 import { clipWireText } from '../../../../history/secret-fields.js';
 import type { TrialEvent, TrialRequest } from '../../../../history/trial-events.js';
-import { joinWithAnd } from '../../../../support/format-text.js';
-import { SECRET_MASK } from '../../../../support/seen-secrets.js';
+import { SECRET_MASK } from '../../../../support/secrets/seen-secrets.js';
+import { joinWithAnd } from '../../../../support/text/format-text.js';
 import { isRaceTrial } from '../../model/trials.js';
 import { findFinalObservation, listNearestRuns } from '../compare-trial.js';
 import { LINK_TABLE } from '../noise/id-links.js';

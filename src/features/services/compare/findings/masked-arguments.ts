@@ -2,8 +2,8 @@ import type { History } from '../../../../history/history.js';
 import { canonicalJson } from '../../../../history/json/exact-json.js';
 import { maskQuotedData } from '../../../../history/output-masking.js';
 import type { TrialEvent } from '../../../../history/trial-events.js';
-import { joinWithAnd } from '../../../../support/format-text.js';
-import { SECRET_MASK } from '../../../../support/seen-secrets.js';
+import { SECRET_MASK } from '../../../../support/secrets/seen-secrets.js';
+import { joinWithAnd } from '../../../../support/text/format-text.js';
 
 /**
  * Two requests look the same in a report if they differ only in a secret. Returns a sentence on which of their masked arguments are

@@ -2,7 +2,7 @@ import type { IdCounter, StoreChange, StoredRow } from '../../../../history/tria
 import type { OperationStep } from '../../../../scenario/scenario.js';
 import { addIfAbsent, getOrCreate } from '../../../../support/collections.js';
 import { sum } from '../../../../support/numbers.js';
-import { currentMasker } from '../../../../support/redact.js';
+import { currentMasker } from '../../../../support/secrets/redact.js';
 import { isStoredRow } from '../../compare/noise/compared-rows.js';
 import { identifyRow, nameColumn } from '../../compare/noise/id-counters.js';
 import { listWords, readNumberInWord, splitAtWords } from '../../compare/noise/words.js';

@@ -4,7 +4,7 @@ import { isUpdateIn } from '../../../../history/updates.js';
 import { faultModelOf } from '../../../../scenario/conditions.js';
 import type { OperationStep } from '../../../../scenario/scenario.js';
 import { addIfAbsent, groupByKey } from '../../../../support/collections.js';
-import { joinWithAnd } from '../../../../support/format-text.js';
+import { joinWithAnd } from '../../../../support/text/format-text.js';
 import { membersOf } from '../../../clusters/members/section.js';
 import { RUNS_TO_CONTEST } from '../../compare/noise/bookkeeping.js';
 import { isAcknowledged } from '../../compare/serial-runs.js';

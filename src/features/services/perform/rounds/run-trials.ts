@@ -1,7 +1,7 @@
 import type { TrialsEvent } from '../../../../history/trial-events.js';
 import { createScenarioDriver } from '../../../../run/drivers/scenario-driver.js';
 import type { Scenario } from '../../../../scenario/scenario.js';
-import { joinWithAnd } from '../../../../support/format-text.js';
+import { joinWithAnd } from '../../../../support/text/format-text.js';
 import { hasSavedStore } from '../../../clusters/members/section.js';
 import type { Unsteadiness } from '../../compare/serial-runs.js';
 import { describeTrialReply, formatWaiver } from '../../compare/trial-results.js';

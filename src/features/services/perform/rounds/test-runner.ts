@@ -1,7 +1,7 @@
 import type { TrialEvent, TrialTest } from '../../../../history/trial-events.js';
 import type { OperationStep } from '../../../../scenario/scenario.js';
 import { addIfAbsent } from '../../../../support/collections.js';
-import { maskSecrets } from '../../../../support/redact.js';
+import { maskSecrets } from '../../../../support/secrets/redact.js';
 import { findAnomaly, findHeldJob, listDifferingPaths, listUnfinishedJobs } from '../../compare/compare-trial.js';
 import { describeTrialReply } from '../../compare/trial-results.js';
 import { trialsOf } from '../../definition/trials.js';

@@ -1,4 +1,4 @@
-import type { Verdict } from '../../../../../checkers/core/verdict.js';
+import type { Verdict } from '../../../../../checkers/base/verdict.js';
 import { add, type FakeService, get, set } from '../../../../../test/support/fake-service/program.js';
 import {
   createFakeScenario,

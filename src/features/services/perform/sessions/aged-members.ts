@@ -4,7 +4,7 @@
  * restores a store behind a running process. The scenarios of this file separate the two: they age fresh members with real requests.
  */
 
-import { rowsOfKind } from '../../../../../checkers/analysis/event-index.js';
+import { rowsOfKind } from '../../../../../checkers/evidence/events/event-index.js';
 import type { History } from '../../../../history/history.js';
 import { documentOf } from '../../../../scenario/overrides.js';
 import type { Scenario } from '../../../../scenario/scenario.js';

@@ -22,11 +22,11 @@
  */
 
 import { basename, dirname, join, resolve } from 'node:path';
-import { violatedRules } from '../../../../../checkers/core/expected-verdict.js';
-import { findingIdOf, listFindingIds } from '../../../../../checkers/core/finding-id.js';
-import { concludeObligations } from '../../../../../checkers/core/obligations/conclude.js';
-import { isBlocking, type Obligation } from '../../../../../checkers/core/obligations/obligation.js';
-import { rulesInReportOrder } from '../../../../../checkers/core/violation-order.js';
+import { findingIdOf, listFindingIds } from '../../../../../checkers/base/finding-id.js';
+import { isBlocking, type Obligation } from '../../../../../checkers/base/obligation.js';
+import { rulesInReportOrder } from '../../../../../checkers/base/violation-order.js';
+import { violatedRules } from '../../../../../checkers/verdict/expected-verdict.js';
+import { concludeObligations } from '../../../../../checkers/verdict/obligations/conclude.js';
 import { createOutputDirectory, writeOutputFile } from '../../../../app/reports/output-paths.js';
 import type { RunSharing } from '../../../../app/run/performer.js';
 import { formatScenarioFor } from '../../../../app/scenario-files.js';
@@ -36,8 +36,8 @@ import type { RunResult } from '../../../../run/result.js';
 import { runScenario } from '../../../../run/run.js';
 import type { ScenarioRunOptions } from '../../../../run/run-options.js';
 import type { Scenario } from '../../../../scenario/scenario.js';
-import { splitMessageLines } from '../../../../support/plain-text.js';
-import { maskSecrets } from '../../../../support/redact.js';
+import { maskSecrets } from '../../../../support/secrets/redact.js';
+import { splitMessageLines } from '../../../../support/text/plain-text.js';
 import { publishWork } from '../../../../support/work-channel.js';
 import {
   type ComparisonFinding,

@@ -9,7 +9,7 @@ import { nameRun, RUN_ON_HOST } from '../../../../run/run.js';
 import type { RunControl, ScenarioRunOptions, StartedRun } from '../../../../run/run-options.js';
 import type { RunCleanup } from '../../../../run/testbed.js';
 import type { Scenario } from '../../../../scenario/scenario.js';
-import { guardFolder, removeGuardedFolder } from '../../../../support/process-groups.js';
+import { guardFolder, removeGuardedFolder } from '../../../../support/processes/process-groups.js';
 import { createTrafficCapture } from '../../../clusters/capture/traffic-capture.js';
 import { createConnectionLog, joinTaps } from '../../../simulators/network/tap.js';
 import type { TimedEvent } from '../trial/excerpt.js';

@@ -1,5 +1,5 @@
-import { findGivenFailure } from '../../../../../checkers/analysis/operations.js';
-import { runCheckers, withInvariantsCheck } from '../../../../../checkers/core/run-checkers.js';
+import { findGivenFailure } from '../../../../../checkers/evidence/calls/operations.js';
+import { runCheckers, withInvariantsCheck } from '../../../../../checkers/verdict/run-checkers.js';
 import type { CapturedTraffic } from '../../../../history/exchange.js';
 import { parseHistory } from '../../../../history/io/read.js';
 import type { RecordedSimulation } from '../../../../run/run-options.js';

@@ -1,9 +1,9 @@
 import { USER_ARGUMENT } from '../../../../history/event.js';
 import type { StoreChange, StoredRow } from '../../../../history/trial-events.js';
-import type { OperationRequest } from '../../../../run/clients/session.js';
 import { describeGivenFailure } from '../../../../run/drivers/given.js';
 import { createScenarioDriver } from '../../../../run/drivers/scenario-driver.js';
 import type { OperationStep } from '../../../../scenario/scenario.js';
+import type { OperationRequest } from '../../../../system/clients/session.js';
 import { listTrialRequests, trialsOf } from '../../definition/trials.js';
 import { type CrossTrialState, idOffsetOf, type SavedState } from './cross-trial-state.js';
 import { listReplacements, type ReplyTables, sendFinalReads, sendReadsAfter } from './state-reads.js';

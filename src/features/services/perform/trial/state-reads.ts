@@ -1,9 +1,9 @@
 import { userOfArguments } from '../../../../history/event.js';
 import type { StoreChange, StoredRow, TrialRequest } from '../../../../history/trial-events.js';
-import type { OperationCompletion, OperationRequest } from '../../../../run/clients/session.js';
 import type { OperationStep } from '../../../../scenario/scenario.js';
 import { isPlainMap } from '../../../../scenario/system-file/source.js';
 import { getOrCreate } from '../../../../support/collections.js';
+import type { OperationCompletion, OperationRequest } from '../../../../system/clients/session.js';
 import { describeTrialReply } from '../../compare/trial-results.js';
 import { listTrialRequests, trialsOf } from '../../definition/trials.js';
 import { awaitCallback, type TrialTask } from './task.js';

@@ -1,7 +1,7 @@
 import { ADAPTER_NAME } from '../../../../history/event.js';
 import { formatScenarioDuration } from '../../../../hosts/node-api/duration.js';
-import type { PlannedFault } from '../../../../run/faults/fault.js';
-import { FAULTS } from '../../../../run/faults/registry.js';
+import type { PlannedFault } from '../../../../system/faults/fault.js';
+import { FAULTS } from '../../../../system/faults/registry.js';
 import { ALL_CLIENTS } from '../../../clusters/faults/lose-reply.js';
 import type { WireMessage } from '../../../simulators/network/wire.js';
 import type { StepMatcher } from '../../model/step-address.js';

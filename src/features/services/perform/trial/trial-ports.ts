@@ -1,12 +1,12 @@
-import { classifyReply, type ReplyClass } from '../../../../../checkers/analysis/classify-reply.js';
+import { classifyReply, type ReplyClass } from '../../../../../checkers/evidence/calls/classify-reply.js';
 import { isRejectionStatus } from '../../../../history/conflict-statuses.js';
 import { ERROR_CODES } from '../../../../history/error-codes.js';
 import { readHttpStatus } from '../../../../history/error-table.js';
 import { unwrapResult } from '../../../../history/references.js';
 import type { TrialRequest } from '../../../../history/trial-events.js';
-import type { OperationCompletion } from '../../../../run/clients/session.js';
 import { runGiven } from '../../../../run/drivers/given.js';
 import type { RunContext } from '../../../../run/runner/run-context.js';
+import type { OperationCompletion } from '../../../../system/clients/session.js';
 import type { GroupChange, StateCall } from '../../../clusters/adapter/api/adapter-protocol.js';
 import { memberTimeoutOf } from '../../../clusters/adapter/api/members.js';
 import { membersOf } from '../../../clusters/members/section.js';

@@ -1,7 +1,7 @@
 import type { PendingWorkReport } from '../../../../history/pending-work.js';
 import type { TrialEvent, TrialRequest } from '../../../../history/trial-events.js';
 import { EPOCH_SECONDS } from '../../../../hosts/sim/clock.js';
-import type { PlannedFault } from '../../../../run/faults/fault.js';
+import type { PlannedFault } from '../../../../system/faults/fault.js';
 import { epochOfDate } from '../../../clusters/members/member-date.js';
 import { formatStepLabel } from '../../model/wire-steps.js';
 import type { TrialPace } from '../../waits.js';

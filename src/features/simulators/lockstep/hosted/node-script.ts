@@ -1,6 +1,6 @@
 import { closeSync, existsSync, openSync, readSync, realpathSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { searchPathFolders } from '../../../../support/executable-check.js';
+import { searchPathFolders } from '../../../../support/processes/executable-check.js';
 import { findTypeScriptLaunch } from '../typescript-launch.js';
 
 /** Returns `process.argv` as the command would see it, if it runs a script on this very Node.js without any flags. */

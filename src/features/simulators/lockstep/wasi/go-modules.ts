@@ -3,9 +3,9 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Transport } from '../../../../hosts/node-api/transport.js';
 import { NotSimulableError } from '../../../../hosts/sim/not-simulable-error.js';
-import { type GoRunCommand, parseGoRunCommand } from '../../../../support/go-command.js';
-import { inheritForNode } from '../../../../support/inherited-variables.js';
 import { PACKAGE_ROOT } from '../../../../support/package-root.js';
+import { type GoRunCommand, parseGoRunCommand } from '../../../../support/processes/go-command.js';
+import { inheritForNode } from '../../../../support/processes/inherited-variables.js';
 import { createScratchFolder } from '../data-folder.js';
 import { refuseInLanguageLink } from '../refusal.js';
 

@@ -1,8 +1,8 @@
 import { join, resolve } from 'node:path';
 import type { Transport } from '../../../../hosts/node-api/transport.js';
-import { isWasmFile } from '../../../../support/executable-check.js';
-import { parseGoRunCommand } from '../../../../support/go-command.js';
 import { PACKAGE_ROOT } from '../../../../support/package-root.js';
+import { isWasmFile } from '../../../../support/processes/executable-check.js';
+import { parseGoRunCommand } from '../../../../support/processes/go-command.js';
 import { findGoModule, refuseNats } from './go-modules.js';
 
 /** How to start the WASI link in place of the user's command. */

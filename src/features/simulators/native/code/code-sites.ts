@@ -2,7 +2,7 @@ import { readFileSync, type Stats, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { NotSimulableError } from '../../../../hosts/sim/not-simulable-error.js';
 import { withActivity } from '../../../../support/activity.js';
-import { locateExecutable } from '../../../../support/executable-check.js';
+import { locateExecutable } from '../../../../support/processes/executable-check.js';
 import { findCachedFolder } from '../cache.js';
 import { readElfSections } from './elf.js';
 import { listElfFunctions } from './functions.js';

@@ -1,9 +1,0 @@
-import { sampleHistory } from '../../test/support/report/sample-history.js';
-import { whyNoFinalState } from './preconditions.js';
-import { isRemedyFutile } from './run-checker.js';
-
-test('a failure of "given" is not blamed on the time to settle', () => {
-  const history = sampleHistory([{ v: 'run', k: 'given', why: '"login" ended with: timeout' }]);
-  expect(whyNoFinalState(history)).toEqual(['incomplete-history', 'a request of "given" failed']);
-  expect(isRemedyFutile(history, 'incomplete-history')).toBe(true);
-});

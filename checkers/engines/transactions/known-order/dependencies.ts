@@ -1,0 +1,226 @@
+import { MICRO_OP, type Transactions } from '../../../../src/history/transactions/model.js';
+import { NO_EXTERNAL_READ } from '../../../../src/history/transactions/structure.js';
+import {
+  buildDependencyGraph,
+  type DependencyGraph,
+  EDGE_TYPE,
+  type EdgeEnumerator,
+} from '../graph/dependency-graph.js';
+import type { VersionIndex } from './version-index.js';
+
+/**
+ * Builds the dependency graph (Adya 1999), including session order. Each micro-operation adds at most three edges:
+ * between the writers of adjacent versions, from writer to reader, and from reader to the writer of the next version.
+ *
+ * A key's unordered runs follow its ordered prefix in an unknown order. A transaction that read the last ordered
+ * version precedes all of them except its own. Two chains of helpers per key, one forward and one backward, keep the
+ * number of edges linear. If that reader also wrote the key, snapshot isolation requires it to commit before the other
+ * writers begin, because it did not see their writes. Its edges are then also `sw`.
+ *
+ *     a wrote x = 1, b read it, c wrote x = 2         a -wr-> b, a -ww-> c, b -rw-> c
+ *     then d and e wrote x, and neither was read      c -ww-> helper, which leads to d and e
+ */
+export function buildKnownOrderGraph(index: VersionIndex, unordered: UnorderedRuns): DependencyGraph {
+  const { transactions } = index;
+  const visit: EdgeEnumerator = (edge) => {
+    visitVersions(index, unordered, edge);
+    visitReads(index, unordered, edge);
+    visitSessions(transactions, index.committed, edge);
+    for (let k = 0; k < transactions.keys; k++) visitHelpers(unordered, k, edge);
+  };
+  return buildDependencyGraph(transactions.count + unordered.helpers, transactions.count, visit);
+}
+
+type EdgeSink = Parameters<EdgeEnumerator>[0];
+
+/** The first writers of key k's unordered runs are author[first[k] .. first[k + 1]), in ascending order. */
+export interface UnorderedRuns {
+  first: Int32Array;
+  author: Int32Array;
+  /** For each key, its first helper vertex, or -1 if it has at most one unordered run. */
+  helper: Int32Array;
+  helpers: number;
+  /** For each position in the version order, the next position in the same run that has a different author, or -1. */
+  nextAuthorAt: Int32Array;
+  /** For each key, the last known author in the ordered prefix, or -1. */
+  lastOrderedAuthor: Int32Array;
+  /** For each key, the first position in the ordered prefix that has a known author, or -1. */
+  firstAuthoredAt: Int32Array;
+}
+
+export function findUnorderedRuns({
+  transactions,
+  order,
+  first,
+  orderedEnd,
+  run,
+  author,
+}: VersionIndex): UnorderedRuns {
+  const { keys, count } = transactions;
+  const at = new Int32Array(keys + 1);
+  const authors: number[] = [];
+  const helper = new Int32Array(keys).fill(-1);
+  const lastOrderedAuthor = new Int32Array(keys).fill(-1);
+  const firstAuthoredAt = new Int32Array(keys).fill(-1);
+  const nextAuthorAt = new Int32Array(order.length).fill(-1);
+  let helpers = 0;
+  for (let k = 0; k < keys; k++) {
+    // Scan backward, tracking the next position in this run that has an author.
+    let nextAuthored = -1;
+    for (let i = first[k + 1]! - 1; i >= first[k]!; i--) {
+      if (i + 1 < first[k + 1]! && run[i + 1] !== run[i]) nextAuthored = -1;
+      const writerTx = author[order[i]!]!;
+      nextAuthorAt[i] =
+        nextAuthored >= 0 && author[order[nextAuthored]!] === writerTx ? nextAuthorAt[nextAuthored]! : nextAuthored;
+      if (writerTx < 0) continue;
+      nextAuthored = i;
+      if (i >= orderedEnd[k]!) continue;
+      if (lastOrderedAuthor[k]! < 0) lastOrderedAuthor[k] = writerTx;
+      firstAuthoredAt[k] = i;
+    }
+    const runAuthors: number[] = [];
+    for (let i = orderedEnd[k]!; i < first[k + 1]!; i++) {
+      if (run[i] !== i) continue;
+      const writerTx = author[order[i]!]!;
+      const next = writerTx >= 0 ? writerTx : nextAuthorAt[i]! >= 0 ? author[order[nextAuthorAt[i]!]!]! : -1;
+      if (next >= 0 && next !== lastOrderedAuthor[k]) runAuthors.push(next);
+    }
+    runAuthors.sort((a, b) => a - b);
+    for (const [i, next] of runAuthors.entries()) if (i === 0 || runAuthors[i - 1] !== next) authors.push(next);
+    at[k + 1] = authors.length;
+    const runs = at[k + 1]! - at[k]!;
+    if (runs < 2) continue;
+    helper[k] = count + helpers;
+    helpers += runs * 2;
+  }
+  return {
+    first: at,
+    author: Int32Array.from(authors),
+    helper,
+    helpers,
+    nextAuthorAt,
+    lastOrderedAuthor,
+    firstAuthoredAt,
+  };
+}
+
+/** Adds ww edges between the authors of adjacent versions. */
+function visitVersions(
+  { transactions, order, first, orderedEnd, run, author }: VersionIndex,
+  unordered: UnorderedRuns,
+  edge: EdgeSink,
+): void {
+  for (let k = 0; k < transactions.keys; k++) {
+    let previous = -1;
+    for (let i = first[k]!; i < first[k + 1]!; i++) {
+      if (i > first[k]! && run[i] !== run[i - 1]) previous = -1;
+      const writerTx = author[order[i]!]!;
+      if (writerTx < 0) continue;
+      if (previous >= 0 && previous !== writerTx) edge(previous, writerTx, EDGE_TYPE.ww);
+      previous = writerTx;
+    }
+    if (unordered.lastOrderedAuthor[k]! >= 0 && orderedEnd[k]! < first[k + 1]!)
+      addEdgesToUnorderedRuns(unordered, k, unordered.lastOrderedAuthor[k]!, -1, EDGE_TYPE.ww, edge);
+  }
+}
+
+/** Adds wr edges from author to reader, and rw edges from reader to the author of the next version. */
+function visitReads(index: VersionIndex, unordered: UnorderedRuns, edge: EdgeSink): void {
+  const { transactions, author, source, order, orderedEnd, position, version } = index;
+  const { count, first, micro, key } = transactions;
+  /** For each key, the unordered run that the current transaction starts. */
+  const ownRun = new Int32Array(transactions.keys);
+  const stamp = new Int32Array(transactions.keys).fill(-1);
+  for (let t = 0; t < count; t++) {
+    let readsLast = false;
+    for (let op = first[t]!; op < first[t + 1]!; op++) {
+      const v = source[op]!;
+      if (v === NO_EXTERNAL_READ) continue;
+      const k = key[op]!;
+      const writerTx = v >= 0 ? author[v]! : -1;
+      if (writerTx >= 0 && writerTx !== t) edge(writerTx, t, EDGE_TYPE.wr);
+      const at = v >= 0 ? position[v]! : -1;
+      const next = v >= 0 ? unordered.nextAuthorAt[at]! : unordered.firstAuthoredAt[k]!;
+      if (next >= 0) {
+        const writerTx = author[order[next]!]!;
+        if (writerTx !== t) edge(t, writerTx, EDGE_TYPE.rw);
+      } else if (unordered.first[k + 1]! > unordered.first[k]! && at < orderedEnd[k]!) {
+        if (!readsLast) recordOwnRuns(t);
+        readsLast = true;
+        addEdgesToUnorderedRuns(unordered, k, t, stamp[k] === t ? ownRun[k]! : -1, EDGE_TYPE.rw, edge);
+      }
+    }
+  }
+
+  function recordOwnRuns(t: number): void {
+    for (let op = first[t]!; op < first[t + 1]!; op++) {
+      if (micro[op] !== MICRO_OP.write) continue;
+      const k = key[op]!;
+      if (stamp[k] === t || (version[op]! >= 0 && position[version[op]!]! < orderedEnd[k]!)) continue;
+      const run = runOf(unordered, k, t);
+      if (run < 0) continue;
+      stamp[k] = t;
+      ownRun[k] = run;
+    }
+  }
+}
+
+/** Finds the unordered run of key k that transaction t starts, by binary search. Returns -1 if there is none. */
+function runOf({ first, author }: UnorderedRuns, k: number, t: number): number {
+  let low = first[k]!;
+  let high = first[k + 1]!;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (author[middle]! < t) low = middle + 1;
+    else high = middle;
+  }
+  return low < first[k + 1]! && author[low] === t ? low - first[k]! : -1;
+}
+
+/** Adds edges from t to the first writer of each unordered run of key k, except `ownRun` (-1 if t starts none). */
+function addEdgesToUnorderedRuns(
+  unordered: UnorderedRuns,
+  k: number,
+  t: number,
+  ownRun: number,
+  type: number,
+  edge: EdgeSink,
+): void {
+  const from = unordered.first[k]!;
+  const runs = unordered.first[k + 1]! - from;
+  const helper = unordered.helper[k]!;
+  const kind = ownRun >= 0 ? type | EDGE_TYPE.sw : type;
+  if (runs === 0) return;
+  if (helper < 0) {
+    if (unordered.author[from] !== t) edge(t, unordered.author[from]!, kind);
+  } else if (ownRun < 0) edge(t, helper, kind);
+  else {
+    if (ownRun + 1 < runs) edge(t, helper + ownRun + 1, kind);
+    if (ownRun > 0) edge(t, helper + runs + ownRun - 1, kind);
+  }
+}
+
+/** Helper i leads to run i and all later runs. Helper `runs + i` leads to run i and all earlier runs. */
+function visitHelpers({ first, author, helper }: UnorderedRuns, k: number, edge: EdgeSink): void {
+  const from = first[k]!;
+  const runs = first[k + 1]! - from;
+  const at = helper[k]!;
+  if (at < 0) return;
+  for (let i = 0; i < runs; i++) {
+    edge(at + i, author[from + i]!, EDGE_TYPE.help);
+    edge(at + runs + i, author[from + i]!, EDGE_TYPE.help);
+    if (i + 1 < runs) edge(at + i, at + i + 1, EDGE_TYPE.help);
+    if (i > 0) edge(at + runs + i, at + runs + i - 1, EDGE_TYPE.help);
+  }
+}
+
+/** Adds a session edge from each committed transaction to the next committed one of its session. */
+function visitSessions({ count, session, sessions }: Transactions, committed: Uint8Array, edge: EdgeSink): void {
+  const last = new Int32Array(sessions).fill(-1);
+  for (let t = 0; t < count; t++) {
+    if (committed[t] === 0) continue;
+    const s = session[t]!;
+    if (last[s]! >= 0) edge(last[s]!, t, EDGE_TYPE.so);
+    last[s] = t;
+  }
+}

@@ -1,0 +1,22 @@
+import type { History } from '../../../src/history/history.js';
+import { groupByKey } from '../../../src/support/collections.js';
+import { firstAbove } from '../../../src/support/numbers.js';
+import { oncePerHistory } from '../../base/once-per-history.js';
+import { rowsOfKind } from '../events/event-index.js';
+import { nodeAt } from '../events/incarnations.js';
+import { clientOperationsOf, ENDED_OK } from './operations.js';
+
+/** Returns the body of the last error that each unsuccessful operation got, also for those of the harness. */
+export const lastErrorsOf = oncePerHistory((history: History): ReadonlyMap<number, Record<string, unknown>> => {
+  const { invoke, end, ending } = clientOperationsOf(history);
+  const error = history.typeOf('error');
+  const sends = rowsOfKind(history, 'relay', 'send').filter((row) => error >= 0 && history.type[row] === error);
+  const byClient = groupByKey(sends, (row) => history.participants[history.to[row]]);
+  const errors = new Map<number, Record<string, unknown>>();
+  for (const [i, first] of invoke.entries()) {
+    const rows = (ending[i] !== ENDED_OK && byClient.get(nodeAt(history, first))) || [];
+    const last = rows[firstAbove(rows, end[i]) - 1];
+    if (last > first) errors.set(i, history.body(last));
+  }
+  return errors;
+});
