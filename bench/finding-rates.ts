@@ -8,7 +8,6 @@ import { hasHostablePrograms } from '../src/run/launcher.js';
 import { toPortableScenario } from '../src/run/open-system.js';
 import { runWorkerPool } from '../src/run/worker-pool.js';
 import type { Scenario } from '../src/scenario/scenario.js';
-import { getOrCreate } from '../src/support/collections.js';
 import { treeCpuSeconds } from './tree-cpu.js';
 
 export interface MeasuredRun {
@@ -62,7 +61,8 @@ export async function measureRuns(
 /** A run counts for each of its ingredients. */
 export function formatRates(runs: readonly MeasuredRun[]): string[] {
   const byIngredient = new Map<string, MeasuredRun[]>();
-  for (const run of runs) for (const name of run.ingredients) getOrCreate(byIngredient, name, () => []).push(run);
+  for (const run of runs)
+    for (const name of run.ingredients) byIngredient.getOrInsertComputed(name, () => []).push(run);
   const rows = [...byIngredient].map(([name, own]) => ({ name, ...summarize(own) })).sort((a, b) => b.rate - a.rate);
   return rows.map(({ name, text }) => `  ${name.padEnd(44)} ${text}`);
 }

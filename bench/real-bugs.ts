@@ -14,7 +14,6 @@ import { isRestored, reviewSnapshots, simulateFromSnapshots } from '../src/featu
 import { repeatRun } from '../src/run/determinism.js';
 import { type CheckedRecording, checkInSimulation } from '../src/run/simulate-in-memory.js';
 import type { Scenario } from '../src/scenario/scenario.js';
-import { groupByKey } from '../src/support/collections.js';
 import { discardCommandCache } from '../src/support/files/command-cache.js';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
 import { planGeneratedSource } from './generated-source.js';
@@ -55,7 +54,7 @@ export async function benchRealBugs({
   if (replay) return replayRealBugs(selected, sides);
   for (const side of sides) {
     const released = selected.filter((bug) => bug[side] !== undefined);
-    for (const bugs of groupByKey(released, (bug) => JSON.stringify([bug[side], bug.system, bug.flags])).values())
+    for (const bugs of Map.groupBy(released, (bug) => JSON.stringify([bug[side], bug.system, bug.flags])).values())
       await searchRelease(bugs[0]![side]!, bugs, seed, 60 * minutes);
   }
 }

@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { getOrCreate } from '../../src/support/collections.js';
 import { sum } from '../../src/support/numbers.js';
 import { pluralize } from '../../src/support/text/pluralize.js';
 import type { WorkStage } from '../../src/support/work-channel.js';
@@ -18,7 +17,7 @@ export function describeStages(file: string): string[] {
   let stage: WorkStage = 'other';
   for (const [i, sample] of samples.slice(0, -1).entries()) {
     if ('stage' in sample) stage = sample.stage;
-    const cost = getOrCreate(costs, stage, () => ({ seconds: 0, starts: 0 }));
+    const cost = costs.getOrInsertComputed(stage, () => ({ seconds: 0, starts: 0 }));
     cost.seconds += samples[i + 1].seconds - sample.seconds;
     if ('started' in sample && sample.started === SERVER) cost.starts++;
   }

@@ -1,7 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { groupByKey } from '../../src/support/collections.js';
 import { compiledEntry, PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { SIMULATION_V8_FLAGS } from '../../src/support/processes/v8-flags.js';
 import { measureNode, type Program } from './program.js';
@@ -40,7 +39,7 @@ function compareScenarioFiles(program: Program, seeds: readonly number[], beside
     const script = compiledEntry('bench/searching/simulate-files.ts');
     const command = [...SIMULATION_V8_FLAGS, script, checkout, mode, ...files];
     const { output: runs, seconds } = measureNode<SimulatedFile[]>(command, program);
-    const verdicts = [...groupByKey(runs, ({ verdict }) => verdict)].map(([name, { length }]) => `${length} ${name}`);
+    const verdicts = [...Map.groupBy(runs, ({ verdict }) => verdict)].map(([name, { length }]) => `${length} ${name}`);
     return { runs, seconds, text: `${(seconds / files.length).toFixed(2)} CPU s each (${verdicts.join(', ')})` };
   }
 

@@ -1,6 +1,5 @@
 import type { History } from '../../src/history/history.js';
 import { readNamedField } from '../../src/history/rename.js';
-import { getOrCreate } from '../../src/support/collections.js';
 import { firstAbove } from '../../src/support/numbers.js';
 import { truncateText } from '../../src/support/text/format-text.js';
 import { type FindingsBuilder, step } from '../base/findings.js';
@@ -68,7 +67,7 @@ function pathBetween(
   for (let k = firstAbove(at, from); k < count && at[k] <= to; k++) {
     const sender = knows.get(process[sent[k]]);
     if (sender !== undefined && sender.since <= sent[k])
-      getOrCreate(knows, process[at[k]], () => ({ since: at[k], via: sent[k] }));
+      knows.getOrInsertComputed(process[at[k]], () => ({ since: at[k], via: sent[k] }));
   }
   const path: { sent: number; at: number }[] = [];
   for (let link = knows.get(process[to]); link && link.since !== from; link = knows.get(process[link.via]))
@@ -132,7 +131,7 @@ const networkFaults = oncePerHistory((history: History) => {
     const sent = ref[row];
     if (kind[row] !== deliver || sent < 0) continue;
     if (delivered[sent] === 1) {
-      getOrCreate(faults.copies, sent, () => row);
+      faults.copies.getOrInsertComputed(sent, () => row);
       continue;
     }
     delivered[sent] = 1;

@@ -1,6 +1,5 @@
 import { readNamedField } from '../../src/history/rename.js';
 import { isUpdateIn } from '../../src/history/updates.js';
-import { groupByKey } from '../../src/support/collections.js';
 import type { FindingsBuilder } from '../base/findings.js';
 import { requestsByServerOf } from '../evidence/availability/node-answers.js';
 import { clientOperationsOf } from '../evidence/calls/operations.js';
@@ -20,7 +19,7 @@ export function findRequestedSends(
   const sends = [...memberEvidenceOf(history)!.events.values()].filter(
     ({ row, isPrinted }) => isPrinted && messageOf[row] === row,
   );
-  const pairs = [...groupByKey(sends, ({ member }) => member)].flatMap(([member, own]) => {
+  const pairs = [...Map.groupBy(sends, ({ member }) => member)].flatMap(([member, own]) => {
     const requests = (requestsByServerOf(history).get(member) ?? []).filter((i) => isUpdateIn(spec, args(i)));
     const requested = own.toReversed().flatMap(({ row, body }): [number, number][] => {
       // Random sleeps may reorder the lines, so a request that has the message's text is the better guess.

@@ -1,7 +1,6 @@
 import type { DeliverySpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
-import { getOrCreate } from '../../src/support/collections.js';
 import type { MissedHazard } from '../base/hazards.js';
 import { rowsOfKind } from '../evidence/events/event-index.js';
 import type { ApplicationDeliveries } from './deliveries.js';
@@ -23,7 +22,7 @@ export function createOvertakingTracker(
   const arrivals = history.processes.map(() => new Map<number, number>());
   const delivered = history.processes.map((): number[] => []);
   for (const row of isMissed ? rowsOfKind(history, 'relay', 'deliver') : [])
-    getOrCreate(arrivals[history.process[row]], messageOf[history.ref[row]], () => row);
+    arrivals[history.process[row]].getOrInsertComputed(messageOf[history.ref[row]], () => row);
 
   return {
     /** `precedes` returns whether the message of an earlier delivery must precede that of delivery `k`. */

@@ -5,7 +5,6 @@
 
 import type { DeliverySpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
-import { getOrCreate } from '../../src/support/collections.js';
 import { type FindingsBuilder, step } from '../base/findings.js';
 import { rowsOfKind } from '../evidence/events/event-index.js';
 import { formatIncarnation } from '../evidence/events/incarnations.js';
@@ -106,7 +105,8 @@ function createCopyFinder(history: History, { messageOf }: ApplicationDeliveries
   const first = new Map<number, number>();
   for (const row of rowsOfKind(history, 'relay', kind)) {
     const message = messageOf[history.ref[row]];
-    if (message >= 0 && history.process[row] >= 0) getOrCreate(first, keyOf(message, history.process[row]), () => row);
+    if (message >= 0 && history.process[row] >= 0)
+      first.getOrInsertComputed(keyOf(message, history.process[row]), () => row);
   }
   return (message: number, process: number): number => first.get(keyOf(message, process)) ?? -1;
 }
@@ -117,10 +117,10 @@ function* listOmissions(history: History, deliveries: ApplicationDeliveries): It
   const events = memberEvidenceOf(history)?.events;
   // Until its first delivery, a restarted process may get messages from its disk, or from a peer's snapshot.
   const starts = new Map<number, number>();
-  for (const row of at) getOrCreate(starts, process[row], () => (processes[process[row]].life === 1 ? -1 : row));
+  for (const row of at) starts.getOrInsertComputed(process[row], () => (processes[process[row]].life === 1 ? -1 : row));
   const copies = new Map<number, number[]>();
   for (const row of rowsOfKind(history, 'relay', 'send'))
-    if (messageOf[row] >= 0) getOrCreate(copies, messageOf[row], () => []).push(row);
+    if (messageOf[row] >= 0) copies.getOrInsertComputed(messageOf[row], () => []).push(row);
   const findArrival = createCopyFinder(history, deliveries, 'deliver');
   for (const [message, sends] of copies) {
     const delivering: number[] = [];
@@ -163,7 +163,7 @@ export function createTotalSuccessors(
     return table;
   }
   return (process, message) => {
-    const table = getOrCreate(tables, process, () => tabulate(process));
+    const table = tables.getOrInsertComputed(process, () => tabulate(process));
     for (let k = last[message]; k >= 0; k = before[k]) if (table[k] >= 0) return table[k];
     return -1;
   };

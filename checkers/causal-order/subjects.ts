@@ -1,6 +1,5 @@
 import type { DeliverySpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
-import { getOrCreate, groupByKey } from '../../src/support/collections.js';
 import type { FindingsBuilder } from '../base/findings.js';
 import { oncePerHistory } from '../base/once-per-history.js';
 import type { UncheckedRule } from '../base/verdict.js';
@@ -16,7 +15,7 @@ function listCaptured(history: History, kind: 'send' | 'recv') {
 }
 
 const receiptsOf = oncePerHistory((history) =>
-  groupByKey(
+  Map.groupBy(
     listCaptured(history, 'recv').map(({ row }) => row),
     (row) => `${history.ref[row]} ${history.process[row]}`,
   ),
@@ -50,7 +49,7 @@ export function whySubjectsAreUnread(
       const why = `${member} published a message on ${body!.type} without a JSON field or header "${missing}" (event ${row}). Correct delivery.id`;
       return { reason: 'bad-evidence', why };
     }
-    const first = getOrCreate(firstById, JSON.stringify(body!.id), () => send);
+    const first = firstById.getOrInsertComputed(JSON.stringify(body!.id), () => send);
     if (first.body!.digest !== body!.digest) {
       const why = `two different messages have the same ${id.join(' and ')} (events ${first.row} and ${row}). Add a field, or "subject", to delivery.id`;
       return { reason: 'bad-evidence', why };

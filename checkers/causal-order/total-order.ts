@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../src/support/collections.js';
 import { type FindingsBuilder, step } from '../base/findings.js';
 import { formatIncarnation } from '../evidence/events/incarnations.js';
 import type { ApplicationDeliveries } from './deliveries.js';
@@ -30,7 +29,7 @@ export function checkTotalOrder(deliveries: ApplicationDeliveries, findings: Fin
   const isRemoved = new Uint8Array(last.length);
   const waiting = new Int32Array(last.length);
   for (let k = 0; k < count; k++) {
-    getOrCreate(chains, process[at[k]], () => ({ all: [], removed: 0 })).all.push(k);
+    chains.getOrInsertComputed(process[at[k]], () => ({ all: [], removed: 0 })).all.push(k);
     waiting[sent[k]]++;
   }
   const ready: number[] = [];

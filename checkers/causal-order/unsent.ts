@@ -7,7 +7,6 @@ import type { DeliverySpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { readNamedField } from '../../src/history/rename.js';
 import { isUpdateIn } from '../../src/history/updates.js';
-import { groupByKey } from '../../src/support/collections.js';
 import { truncateText } from '../../src/support/text/format-text.js';
 import { type FindingsBuilder, MAX_LISTED_VIOLATIONS, step } from '../base/findings.js';
 import { clientOperationsOf } from '../evidence/calls/operations.js';
@@ -28,7 +27,7 @@ export function checkUnsentMessages(
   const senderField = id.find(
     (field) => sends.length > 0 && sends.every((row) => fieldOf(row, field) === nodeAt(history, row)),
   );
-  const unexplained = [...groupByKey(unsent, (row) => nodeAt(history, row))].flatMap(([node, rows]) => {
+  const unexplained = [...Map.groupBy(unsent, (row) => nodeAt(history, row))].flatMap(([node, rows]) => {
     let spare = countUpdatesAt(history, node) - sends.filter((row) => nodeAt(history, row) === node).length;
     const mayBeOwn = (row: number) => senderField === undefined || fieldOf(row, senderField) === node;
     return rows.filter((row) => !(mayBeOwn(row) && spare-- > 0));

@@ -1,6 +1,5 @@
 import type { History } from '../../src/history/history.js';
 import { createSupersededReadTest } from '../../src/history/superseded-reads.js';
-import { getOrCreate } from '../../src/support/collections.js';
 import { sum } from '../../src/support/numbers.js';
 import { observedBalancesOf } from '../evidence/bank/observed-balances.js';
 import { parseTransferTerms } from '../evidence/bank/transfer-requests.js';
@@ -58,7 +57,7 @@ export function checkBalanceOnlyBank(bank: MoneyContext): void {
   const { history, counts } = bank;
   const accounts = new Map<string, AccountState>();
   const accountOf = (name: string) =>
-    getOrCreate(accounts, name, () => ({
+    accounts.getOrInsertComputed(name, () => ({
       settledBalance: history.header.accounts[name] ?? 0,
       settledWrites: [],
       recent: [],

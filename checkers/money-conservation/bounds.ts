@@ -1,5 +1,4 @@
 import type { History } from '../../src/history/history.js';
-import { groupByKey } from '../../src/support/collections.js';
 import { firstAbove } from '../../src/support/numbers.js';
 import { transferOutcomesOf } from '../evidence/bank/transfer-outcomes.js';
 import { balanceChangeOf, type TransferRequest, transferRequestsOf } from '../evidence/bank/transfer-requests.js';
@@ -25,7 +24,7 @@ export function createRunningTotals(
     }));
     return legs.filter(({ sum }) => sum * sign > 0);
   });
-  const byAccount = groupByKey(
+  const byAccount = Map.groupBy(
     changes.sort((a, b) => a.row - b.row),
     ({ account }) => account,
   );

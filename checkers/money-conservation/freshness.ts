@@ -1,5 +1,4 @@
 import type { History } from '../../src/history/history.js';
-import { getOrCreate } from '../../src/support/collections.js';
 import { firstAbove } from '../../src/support/numbers.js';
 import { step } from '../base/findings.js';
 import {
@@ -82,7 +81,7 @@ function indexChanges({ history, requests }: MoneyContext) {
   const changes = new Map<string, Map<number, TransferRequest>>();
   const add = (stream: unknown, seq: unknown, request: TransferRequest | undefined) => {
     if (request === undefined || typeof seq !== 'number' || !(seq > 0)) return;
-    const known = getOrCreate(changes, String(stream), () => new Map());
+    const known = changes.getOrInsertComputed(String(stream), () => new Map());
     if (request.row < (known.get(seq)?.row ?? history.length)) known.set(seq, request);
   };
   for (const { by, seq, account, version, tx } of reportedPostingsOf(history).all)
@@ -144,8 +143,7 @@ function checkNotStale(bank: MoneyContext): void {
     const hasWriteSet = Number.isNaN(version) || seen !== undefined;
     const levels = hasWriteSet ? parseWriteSet(history, { seen, also })?.upTo : [version];
     for (const [stream, level] of (levels ?? []).entries()) {
-      const known = getOrCreate(
-        newestExposed,
+      const known = newestExposed.getOrInsertComputed(
         `${isGrouped ? history.process[row] : node} ${account} ${stream}`,
         () => [],
       );

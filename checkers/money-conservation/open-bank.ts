@@ -1,7 +1,6 @@
 import { BANK_LEVELS, type BankLevel, declaredLevelOf, hasAccountPerNode } from '../../src/history/bank-consistency.js';
 import type { History } from '../../src/history/history.js';
 import { ownFieldAt, ownNameAt } from '../../src/history/meaning.js';
-import { groupByKey } from '../../src/support/collections.js';
 import {
   absExact,
   addExact,
@@ -234,7 +233,7 @@ function blameRefund(history: History, read: ReadCall, summary: string): Diagnos
 function checkFinalTotal(bank: MoneyContext): void {
   const { history } = bank;
   const { finalReads, initial } = openBankOf(history);
-  const byAccount = [...groupByKey(finalReads, ({ balances }) => balances[0][0]).values()];
+  const byAccount = [...Map.groupBy(finalReads, ({ balances }) => balances[0][0]).values()];
   const isStable = (reads: ReadCall[]) =>
     reads.length > 1 && new Set(reads.map(({ balances }) => balances[0][1])).size === 1;
   if (byAccount.length < initial.size || !byAccount.every(isStable))

@@ -1,4 +1,4 @@
-import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
+import { addIfAbsent } from '../../src/support/collections.js';
 import { nameCause, step } from '../base/findings.js';
 import type { ObservedBalance } from '../evidence/bank/observed-balances.js';
 import { transferOutcomesOf } from '../evidence/bank/transfer-outcomes.js';
@@ -34,7 +34,7 @@ export function reportOverdrawnReplicas(
 ): void {
   const firsts = new Map<string, NegativeBalance>();
   for (const one of negative.toSorted((a, b) => a.row - b.row))
-    getOrCreate(firsts, `${one.node} ${one.account}`, () => one);
+    firsts.getOrInsertComputed(`${one.node} ${one.account}`, () => one);
   // An overdraft or a wrong balance already explains the negative balance.
   if (hasReportedOverdraft(bank)) return;
   for (const { node, account, balance, row } of firsts.values()) {

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../src/support/collections.js';
 import { sum } from '../../src/support/numbers.js';
 import { type Explanation, step } from '../base/findings.js';
 import type { ObservedBalance } from '../evidence/bank/observed-balances.js';
@@ -79,7 +78,7 @@ function createExpectedFromResults(bank: MoneyContext, results: readonly Observe
     const request = source === 'made' ? bank.requests.get(tx) : undefined;
     const change = request && balanceChangeOf(request, account);
     if (change === undefined || Number.isNaN(version)) continue;
-    const known = getOrCreate(byVersion, `${account} ${version}`, () => ({ ...observed, change }));
+    const known = byVersion.getOrInsertComputed(`${account} ${version}`, () => ({ ...observed, change }));
     if (known.tx === tx) continue;
     bank.report('balance', [], () => [
       `transfers ${known.tx} and ${tx} both claim to have created version ${version} of account ${bank.formatAccount(account)}.`,
@@ -129,7 +128,7 @@ export function createExpectedFromRequests(
     const { tx, row, applied = row } = request;
     for (const account of new Set([request.account, request.to])) {
       const change = balanceChangeOf(request, account);
-      const { done, uncertain, rejected } = getOrCreate(known, account, () => ({
+      const { done, uncertain, rejected } = known.getOrInsertComputed(account, () => ({
         done: [],
         uncertain: [],
         rejected: [],

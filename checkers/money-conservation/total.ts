@@ -1,6 +1,5 @@
 import { HARNESS } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
-import { groupByKey } from '../../src/support/collections.js';
 import { sum } from '../../src/support/numbers.js';
 import { hasSubsetSum } from '../../src/support/subset-sum.js';
 import { collapseRanges } from '../../src/support/text/collapse-ranges.js';
@@ -253,7 +252,7 @@ function heldByOneGroup({ history, requests }: MoneyContext, complete: readonly 
   const open = complete
     .flatMap(({ held }) => held)
     .filter(({ tx }) => requests.has(tx) && transferOutcomesOf(history).get(tx) === 'unknown');
-  return [...groupByKey(open, ({ tx }) => tx)].flatMap(([tx, [{ account, change }, ...others]]) =>
+  return [...Map.groupBy(open, ({ tx }) => tx)].flatMap(([tx, [{ account, change }, ...others]]) =>
     others.every((one) => one.account === account) && balanceChangeOf(requests.get(tx)!, account) === change
       ? change
       : [],

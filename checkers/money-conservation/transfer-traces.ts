@@ -1,6 +1,6 @@
 import type { History } from '../../src/history/history.js';
 import { createFieldScanner, parseIntegerAt } from '../../src/history/json/field-scanner.js';
-import { addIfAbsent, appendCompact, getOrCreate } from '../../src/support/collections.js';
+import { addIfAbsent, appendCompact } from '../../src/support/collections.js';
 import { nameCause, step } from '../base/findings.js';
 import { formatTimes } from '../base/format-times.js';
 import { oncePerHistory } from '../base/once-per-history.js';
@@ -48,7 +48,7 @@ export interface TransferMessage {
 export const transferTracesOf: (history: History) => ReadonlyMap<string, TransferTrace> = oncePerHistory((history) => {
   const traces = new Map<string, TransferTrace>();
   const traceOf = (tx: string): TransferTrace =>
-    getOrCreate(traces, tx, () => ({ tx, request: undefined, debits: [], sends: [], credits: [] }));
+    traces.getOrInsertComputed(tx, () => ({ tx, request: undefined, debits: [], sends: [], credits: [] }));
   for (const posting of distinctPostings(history)) {
     const trace = traceOf(posting.tx);
     if (posting.isDebit) trace.debits = appendCompact(trace.debits, posting);
@@ -71,7 +71,7 @@ function distinctPostings(history: History): readonly ReportedPosting[] {
   return all.filter((posting) => {
     const { node, tx, account, version, process } = posting;
     if (!restarted.has(node)) return true;
-    return getOrCreate(first, `${node} ${tx} ${account} ${version}`, () => posting).process === process;
+    return first.getOrInsertComputed(`${node} ${tx} ${account} ${version}`, () => posting).process === process;
   });
 }
 

@@ -1,5 +1,5 @@
 import type { History } from '../../src/history/history.js';
-import { addIfAbsent, getOrCreate, groupByKey } from '../../src/support/collections.js';
+import { addIfAbsent } from '../../src/support/collections.js';
 import { step, withCause } from '../base/findings.js';
 import { oncePerHistory } from '../base/once-per-history.js';
 import { explainStuckTransaction } from '../diagnosis/stuck-transaction.js';
@@ -197,7 +197,7 @@ function createReplicas({ header }: History, names: readonly string[]): Replicas
       const accounts = new Map<string, Version[]>();
       // An unknown account starts at zero.
       const versionsOf = (account: string) =>
-        getOrCreate(accounts, account, () => [{ balance: header.accounts[account] ?? 0, ...start }]);
+        accounts.getOrInsertComputed(account, () => [{ balance: header.accounts[account] ?? 0, ...start }]);
       return [name, { versionsOf, accounts, ledger: [], hasGap: false, lastCorrect: new Map() }];
     }),
   );
@@ -218,7 +218,7 @@ function applyPosting(bank: MoneyContext, replicas: Replicas, posting: ReportedP
 
 /** Maps each account and version to the transaction that most nodes report for it. A single node may be wrong. */
 const majorityChanges = oncePerHistory((history): ReadonlyMap<string, readonly string[]> => {
-  const byAccount = groupByKey(reportedPostingsOf(history).all, ({ account }) => account);
+  const byAccount = Map.groupBy(reportedPostingsOf(history).all, ({ account }) => account);
   return new Map(Array.from(byAccount, ([account, postings]) => [account, findMajorityChanges(postings)]));
 });
 
@@ -226,7 +226,7 @@ function findMajorityChanges(postings: readonly ReportedPosting[]): string[] {
   const reporters = new Map<string, Set<string>>();
   const agreed: string[] = [];
   for (const { node, version, tx } of postings) {
-    const nodes = getOrCreate(reporters, `${version} ${tx}`, () => new Set<string>()).add(node);
+    const nodes = reporters.getOrInsertComputed(`${version} ${tx}`, () => new Set<string>()).add(node);
     const others = reporters.get(`${version} ${(agreed[version] ??= tx)}`)!;
     if (nodes.size > others.size) agreed[version] = tx;
   }

@@ -1,5 +1,5 @@
 import type { History } from '../../src/history/history.js';
-import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
+import { addIfAbsent } from '../../src/support/collections.js';
 import { firstAbove, sum } from '../../src/support/numbers.js';
 import { hasSubsetSum } from '../../src/support/subset-sum.js';
 import { step } from '../base/findings.js';
@@ -118,15 +118,17 @@ function checkFinalBalances(bank: MoneyContext): void {
       ];
       if (hasSubsetSum(balance - expected.balance, uncertain) !== false) continue;
       bank.suspects.add(node);
-      getOrCreate(wrong, `${account} ${balance}`, () => ({
-        account,
-        balance,
-        expected: { ...expected, uncertain },
-        by: [],
-      })).by.push({
-        node,
-        row,
-      });
+      wrong
+        .getOrInsertComputed(`${account} ${balance}`, () => ({
+          account,
+          balance,
+          expected: { ...expected, uncertain },
+          by: [],
+        }))
+        .by.push({
+          node,
+          row,
+        });
     }
   }
   for (const { account, balance, expected, by } of wrong.values())
@@ -207,7 +209,7 @@ function indexWrites(history: History) {
   const add = (by: unknown, seq: unknown, { tx, account, change, row }: BalanceChange & { account: string }) => {
     const stream = writeStreamsOf(history).get(by);
     if (stream !== undefined && isSequenceNumber(seq))
-      getOrCreate(byStream[stream], seq, () => ({ stream, seq, tx, account, change, row }));
+      byStream[stream].getOrInsertComputed(seq, () => ({ stream, seq, tx, account, change, row }));
   };
   // The client's request takes precedence over postings, so a branch that alters the amount gets a wrong balance.
   for (const { tx, account, change, write, applied } of requests.values())
@@ -219,7 +221,7 @@ function indexWrites(history: History) {
   const sums = writes.map((stream) => {
     const byAccount = new Map<string, { seqs: number[]; sums: number[] }>();
     for (const { account, seq, change } of stream) {
-      const known = getOrCreate(byAccount, account, () => ({ seqs: [], sums: [0] }));
+      const known = byAccount.getOrInsertComputed(account, () => ({ seqs: [], sums: [0] }));
       known.seqs.push(seq);
       known.sums.push(known.sums.at(-1)! + change);
     }

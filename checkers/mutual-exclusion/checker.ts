@@ -2,7 +2,6 @@ import { createHappensBefore } from '../../src/history/happens-before.js';
 import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History, Process } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
-import { getOrCreate } from '../../src/support/collections.js';
 import { type Checker, type Findings, livenessRules, safetyRules } from '../base/checker.js';
 import { blameSystemFile, createFindings, extendFindings, step, unsupportedFindings } from '../base/findings.js';
 import { clientRepliesOf } from '../evidence/calls/replies.js';
@@ -181,7 +180,7 @@ function createState(history: History, spec: MutualExclusionSpec) {
 function onEnter(state: State, section: CriticalSection): void {
   if (section.requested !== undefined) state.waiting--;
   if (state.waiting > 0) state.contended++;
-  const holders = getOrCreate(state.latestByLock, section.lock, () => new Map<string, CriticalSection>());
+  const holders = state.latestByLock.getOrInsertComputed(section.lock, () => new Map<string, CriticalSection>());
   checkExclusion(state, section, holders);
   holders.set(section.node, section);
   state.latest.set(section.node, section);
@@ -233,7 +232,7 @@ function checkGuardedWork(state: State, row: number): void {
   const process = history.process[row];
   const { role } = history.processes[process];
   const tx = history.tx[row];
-  if (role !== 'node') return void (tx >= 0 && getOrCreate(requestedAt, tx, () => row));
+  if (role !== 'node') return void (tx >= 0 && requestedAt.getOrInsertComputed(tx, () => row));
   const type = history.type[row] < 0 ? undefined : history.types[history.type[row]];
   const purpose = state.roles.get(type ?? history.kinds[history.kind[row]].k);
   if (purpose === undefined || isFencedEvent(history, row)) return;

@@ -6,7 +6,6 @@
 
 import { harnessOf } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
-import { getOrCreate } from '../../src/support/collections.js';
 import { isExactNumber } from '../../src/support/exact-numbers.js';
 import { firstAbove } from '../../src/support/numbers.js';
 import { oncePerHistory } from '../base/once-per-history.js';
@@ -54,9 +53,9 @@ const inboxesOf = oncePerHistory((history) => {
     const { msg_id, in_reply_to, ...fields } = history.body(send);
     const { byField, byValue } = inboxes[process[row]];
     for (const { field, value } of listNumbers(fields, types[type[send]] ?? '')) {
-      getOrCreate(byField, field, () => []).push(row);
-      const carriers = getOrCreate(byValue, value, () => new Map<string, number[]>());
-      getOrCreate(carriers, field, () => []).push(row);
+      byField.getOrInsertComputed(field, () => []).push(row);
+      const carriers = byValue.getOrInsertComputed(value, () => new Map<string, number[]>());
+      carriers.getOrInsertComputed(field, () => []).push(row);
     }
   }
   return inboxes;
@@ -91,7 +90,7 @@ function rateField(history: History, field: string, entries: readonly TokenNeed[
 export function createGrantFinder(history: History, entries: readonly TokenNeed[]) {
   const { ref, to, type, process } = history;
   const ratings = new Map<string, ReturnType<typeof rateField>>();
-  const ratingOf = (field: string) => getOrCreate(ratings, field, () => rateField(history, field, entries));
+  const ratingOf = (field: string) => ratings.getOrInsertComputed(field, () => rateField(history, field, entries));
   const lostSends = Map.groupBy(
     Array.from(rowsOfKind(history, 'relay', 'drop'), (row) => ref[row]).filter((send) => send >= 0),
     (send) => `${process[send]} ${to[send]} ${type[send]}`,

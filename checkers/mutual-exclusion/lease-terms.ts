@@ -1,6 +1,5 @@
 import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
-import { groupByKey } from '../../src/support/collections.js';
 import { parseDuration } from '../../src/support/parse-duration.js';
 import { oncePerHistory } from '../base/once-per-history.js';
 import { rowsOfKind } from '../evidence/events/event-index.js';
@@ -50,7 +49,7 @@ export function hadCertainlyExpired(history: History, { node, renewed }: Lease, 
 }
 
 const skewsOf = oncePerHistory((history) =>
-  groupByKey(
+  Map.groupBy(
     faultInstancesOf(history).filter(({ kind }) => kind === 'skew'),
     ({ options }) => String(options.nodes),
   ),
@@ -68,7 +67,7 @@ const pausesOf = oncePerHistory((history) => {
     const { member, length } = history.body(row);
     return { node: member ?? nodeAt(history, row), from: time[row], until: time[row] + Number(length) };
   });
-  return groupByKey([...paused, ...stalled], ({ node }) => node);
+  return Map.groupBy([...paused, ...stalled], ({ node }) => node);
 });
 
 /** A lease in which another node entered, as it was then. */

@@ -1,7 +1,6 @@
 import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { readNamedField } from '../../src/history/rename.js';
-import { getOrCreate } from '../../src/support/collections.js';
 import { parseDuration } from '../../src/support/parse-duration.js';
 import type { Findings } from '../base/checker.js';
 import { createFindings, type Diagnosis, extendFindings, step } from '../base/findings.js';
@@ -88,8 +87,8 @@ function createState(history: History, spec: MutualExclusionSpec) {
 }
 
 function onRequest({ history, spec, requests }: State, row: number): void {
-  const waiting = getOrCreate(requests, lockAt(history, spec, row), () => new Map<number, number>());
-  getOrCreate(waiting, history.process[row], () => row);
+  const waiting = requests.getOrInsertComputed(lockAt(history, spec, row), () => new Map<number, number>());
+  waiting.getOrInsertComputed(history.process[row], () => row);
 }
 
 function expiryOf({ history, spec }: State, { renewed }: Lease): number {
@@ -111,7 +110,7 @@ function onEnter(state: State, row: number): void {
   const process = history.process[row];
   const node = nodeAt(history, row);
   const lock = lockAt(history, spec, row);
-  const holders = getOrCreate(state.holders, lock, () => new Map<string, Lease>());
+  const holders = state.holders.getOrInsertComputed(lock, () => new Map<string, Lease>());
   const own = holders.get(node);
   state.requests.delete(lock);
   if (own?.process === process && own.replaced === undefined && isInside(state, own, row)) {

@@ -1,7 +1,6 @@
 import { ASKED_MEMBER } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
 import { isUpdateIn } from '../../src/history/updates.js';
-import { groupByKey } from '../../src/support/collections.js';
 import { firstAbove } from '../../src/support/numbers.js';
 import { oncePerHistory } from '../base/once-per-history.js';
 import { clientOperationsOf } from '../evidence/calls/operations.js';
@@ -44,7 +43,7 @@ export function whySectionsAreUnordered(history: History, sections: readonly Cri
   const { header, time } = history;
   if (header.host !== 'sim' || memberEvidenceOf(history) === undefined) return undefined;
   const instant = sections.filter(({ entered, left }) => left !== undefined && time[entered!] === time[left]);
-  const byMoment = groupByKey(instant, ({ entered, lock }) => `${time[entered!]} ${lock}`);
+  const byMoment = Map.groupBy(instant, ({ entered, lock }) => `${time[entered!]} ${lock}`);
   for (const [first, ...others] of byMoment.values()) {
     const second = others.find(({ node }) => node !== first.node);
     if (second !== undefined)
@@ -61,7 +60,7 @@ const eventsByMemberOf = oncePerHistory((history) => {
   const { enter, messages } = history.header.spec.mutualExclusion!;
   const { events } = memberEvidenceOf(history)!;
   const byMember = (rows: Int32Array) =>
-    groupByKey(
+    Map.groupBy(
       rows.filter((row) => events.has(row)),
       (row) => nodeAt(history, row),
     );

@@ -2,7 +2,6 @@ import { findFaultKind } from '../../src/history/fault-kinds.js';
 import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { readNamedField } from '../../src/history/rename.js';
-import { groupByKey } from '../../src/support/collections.js';
 import { firstAbove } from '../../src/support/numbers.js';
 import type { FindingsBuilder } from '../base/findings.js';
 import { oncePerHistory } from '../base/once-per-history.js';
@@ -44,7 +43,7 @@ export function findRepeatedLines(
       );
   }
   const users = [
-    ...groupByKey(lines, ({ member, life, body }) => `${member} ${life} ${readNamedField(body, key)}`).values(),
+    ...Map.groupBy(lines, ({ member, life, body }) => `${member} ${life} ${readNamedField(body, key)}`).values(),
   ];
   const runsByUser = users.map((own) => splitIntoRuns(own.filter((line) => kindOf(line) !== request)));
   // The end of the history may cut a member's last run short.
@@ -212,7 +211,7 @@ export function whyLeaveMayBeLate(
 function findWaitStarts(history: History, sections: readonly CriticalSection[]): Map<CriticalSection, number> {
   const { invoke } = clientOperationsOf(history);
   const starts = new Map<CriticalSection, number>();
-  for (const [node, own] of groupByKey(sections, ({ node }) => node)) {
+  for (const [node, own] of Map.groupBy(sections, ({ node }) => node)) {
     const requests = (requestsByServerOf(history).get(node) ?? []).map((i) => invoke[i]);
     for (const [i, section] of own.entries()) {
       const { entered, requested } = section;

@@ -1,5 +1,4 @@
 import type { MutualExclusionSpec } from '../../src/history/header.js';
-import { getOrCreate } from '../../src/support/collections.js';
 import { type FindingsBuilder, step } from '../base/findings.js';
 import { consumptionOf, createConsumptionCursor } from '../evidence/events/consumption.js';
 import { formatIncarnation } from '../evidence/events/incarnations.js';
@@ -36,7 +35,7 @@ export function createReplyTracker(
   const inbox = createConsumptionCursor(history, (p, delivery, isCertain) => {
     const message = ref[delivery];
     const sender = processes[process[message]].participant;
-    const known = getOrCreate(received[p], sender, () => ({ last: message, highest: Number.NEGATIVE_INFINITY }));
+    const known = received[p].getOrInsertComputed(sender, () => ({ last: message, highest: Number.NEGATIVE_INFINITY }));
     known.last = message;
     if (clock[message] > known.highest) known.highest = clock[message];
     const pending = latest[p];

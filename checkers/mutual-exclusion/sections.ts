@@ -2,7 +2,6 @@ import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { readNamedField } from '../../src/history/rename.js';
 import { traitsOf } from '../../src/history/traits.js';
-import { getOrCreate } from '../../src/support/collections.js';
 import { type FindingsBuilder, step } from '../base/findings.js';
 import { formatIncarnation } from '../evidence/events/incarnations.js';
 import { nodesNeverReporting, nodesOmittingEvent } from '../evidence/events/omitted-events.js';
@@ -173,7 +172,7 @@ export function createSectionReader(
         return undefined;
       const body = history.body(row);
       const lock = lockAt(history, spec, row);
-      const user = getOrCreate(users[process], lock, () => ({
+      const user = users[process].getOrInsertComputed(lock, () => ({
         process,
         lock,
         byNumber: new Map(),

@@ -1,7 +1,6 @@
 import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { readNamedField } from '../../src/history/rename.js';
-import { getOrCreate } from '../../src/support/collections.js';
 import { isExactNumber } from '../../src/support/exact-numbers.js';
 import { type FindingsBuilder, step } from '../base/findings.js';
 import { oncePerHistory } from '../base/once-per-history.js';
@@ -62,7 +61,7 @@ const fencedEventsOf = oncePerHistory((history): ReadonlyMap<number, TokenUse> =
   const keyOf = (use: TokenUse) => `${use.lock} ${use.token}`;
   const entries = readUses(history, [enter]);
   const hasOneHolder = new Set(entries.map(({ node }) => node)).size === 1;
-  for (const use of entries) getOrCreate(holders, keyOf(use), () => new Map()).getOrInsert(use.node, use.row);
+  for (const use of entries) holders.getOrInsertComputed(keyOf(use), () => new Map()).getOrInsert(use.node, use.row);
   const granted = readUses(history, guards?.events ?? []).filter((use) => holders.has(keyOf(use)));
   const resources = new Set(granted.filter((use) => !holders.get(keyOf(use))!.has(use.node)).map(({ node }) => node));
   const isFenced = (use: TokenUse) =>

@@ -11,7 +11,7 @@
 import type { History } from '../../src/history/history.js';
 import { canonicalJson } from '../../src/history/json/exact-json.js';
 import { createFieldScanner, parseNumberAt } from '../../src/history/json/field-scanner.js';
-import { addIfAbsent, groupByKey } from '../../src/support/collections.js';
+import { addIfAbsent } from '../../src/support/collections.js';
 import {
   addExact,
   type ExactNumber,
@@ -240,7 +240,7 @@ const hasNegativeTransfers = oncePerHistory((history: History): boolean => {
  * and received, as in Mattern's algorithm, so only the sum of those must not be negative.
  */
 function checkChannelSigns({ history, violation }: FindingsBuilder, snapshot: ShownSnapshot): boolean {
-  for (const parts of groupByKey(snapshot.channels, ({ place, hasSender }) => (hasSender ? place : '')).values()) {
+  for (const parts of Map.groupBy(snapshot.channels, ({ place, hasSender }) => (hasSender ? place : '')).values()) {
     const amount = sumExact(parts.map((part) => part.amount));
     if (!isNegative(amount) || hasNegativeTransfers(history) || findUntoleratedFault(history) !== undefined) continue;
     violation(

@@ -1,6 +1,5 @@
 import type { History } from '../../src/history/history.js';
 import { ownNameAt } from '../../src/history/meaning.js';
-import { getOrCreate } from '../../src/support/collections.js';
 import { oncePerHistory } from '../base/once-per-history.js';
 import { clientOperationsOf } from '../evidence/calls/operations.js';
 import { rowsOfKind } from '../evidence/events/event-index.js';
@@ -45,7 +44,7 @@ export const snapshotNamesOf = oncePerHistory((history): SnapshotNames => {
   countOff(channels, (row) => history.body(row).from);
   const markerNames = new Map<number, string | undefined>();
   const isOutOfOrder = (row: number) =>
-    getOrCreate(markerNames, numbers.get(row)!, () => givenAt(row)) !== givenAt(row);
+    markerNames.getOrInsertComputed(numbers.get(row)!, () => givenAt(row)) !== givenAt(row);
   // A request or a reply may have a name that the numbering does not know, so it is left out.
   return { nameAt: (row) => numbers.get(row)?.toString(), isAmbiguous: markers.some(isOutOfOrder) };
 });

@@ -1,6 +1,6 @@
 import { parseValueAt } from '../../src/history/json/field-scanner.js';
 import { ownFieldAt } from '../../src/history/meaning.js';
-import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
+import { addIfAbsent } from '../../src/support/collections.js';
 import { type ExactNumber, negateExact, subtractExact, sumExact } from '../../src/support/exact-numbers.js';
 import { nameLikelyCause, step } from '../base/findings.js';
 import type { ViolationStep } from '../base/verdict.js';
@@ -221,7 +221,7 @@ function whyNotInChannel(
   const { sent, indicesByTx: indices, from, to } = channelState.channel;
   if (indices.size === 0)
     for (const [index, row] of sent.entries())
-      getOrCreate(indices, history.txName(history.tx[row]), () => []).push(index);
+      indices.getOrInsertComputed(history.txName(history.tx[row]), () => []).push(index);
   const index = indices.get(name)?.findLast((at) => sent[at] < channelState.closed);
   if (index === undefined) return { why: ', which was never sent on that channel', row: -1 };
   if (crossing.includes(index)) return { why: ' twice, but it was in flight only once', row: -1 };

@@ -1,6 +1,5 @@
 import type { History } from '../../src/history/history.js';
 import { createMemberNamer } from '../../src/history/member-messages.js';
-import { getOrCreate, groupByKey } from '../../src/support/collections.js';
 import { type ExactNumber, isExactNumber, sumExact, toExactNumber } from '../../src/support/exact-numbers.js';
 import { firstAbove } from '../../src/support/numbers.js';
 import { clientOperationsOf, ENDED_OK } from '../evidence/calls/operations.js';
@@ -124,11 +123,11 @@ export function readReportedSnapshots(history: History): ShownSnapshot[] {
 }
 
 function groupStates(states: readonly ShownPart[]): ShownSnapshot[] {
-  const byMember = [...groupByKey(states, ({ member, name }) => `${member} ${name}`).values()];
+  const byMember = [...Map.groupBy(states, ({ member, name }) => `${member} ${name}`).values()];
   const collected = byMember.filter((own) => own.some(({ place }) => place !== own[0].place));
-  const series = collected.length > 0 ? collected : [...groupByKey(states, ({ name }) => name).values()];
+  const series = collected.length > 0 ? collected : [...Map.groupBy(states, ({ name }) => name).values()];
   return series.flatMap((parts): ShownSnapshot[] => {
-    const accounts = [...groupByKey(parts, ({ place }) => place).values()];
+    const accounts = [...Map.groupBy(parts, ({ place }) => place).values()];
     const counts = accounts.map(({ length }) => length);
     const fewest = Math.min(...counts);
     const most = Math.max(...counts);
@@ -148,13 +147,13 @@ function groupStates(states: readonly ShownPart[]): ShownSnapshot[] {
 function attachChannels({ time }: History, snapshots: readonly ShownSnapshot[], channels: readonly ShownPart[]): void {
   const states = snapshots.flatMap((snapshot) => snapshot.states.map((state) => ({ ...state, snapshot })));
   states.sort((a, b) => a.row - b.row);
-  const byName = groupByKey(states, ({ name }) => name);
+  const byName = Map.groupBy(states, ({ name }) => name);
   const findNamed = (name: string) =>
     name === '' ? states : [name, ''].flatMap((one) => byName.get(one) ?? []).sort((a, b) => a.row - b.row);
   const candidates = new Map<string, { own: typeof states; rows: number[]; hasGuess: boolean }>();
   for (const channel of channels) {
     const { row, member, name } = channel;
-    const series = getOrCreate(candidates, `${member} ${name}`, () => {
+    const series = candidates.getOrInsertComputed(`${member} ${name}`, () => {
       const named = findNamed(name);
       const ofMember = named.filter((state) => state.member === member);
       const own = ofMember.length > 0 ? ofMember : named;

@@ -1,7 +1,6 @@
 import type { SystemSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { createMemberNamer, findIntendedField } from '../../src/history/member-messages.js';
-import { getOrCreate } from '../../src/support/collections.js';
 import type { Checker, Findings } from '../base/checker.js';
 import { createFindings, uncheckedFindings } from '../base/findings.js';
 import { rowsOfKind } from '../evidence/events/event-index.js';
@@ -48,7 +47,10 @@ export function findMemberDefects(history: History): EvidenceDefect[] {
   const { spec } = history.header;
   const defects = new Map<string, EvidenceDefect>();
   const note = ({ member, row }: MemberEvent, what: string, affected: Omit<EvidenceDefect, 'why'>) =>
-    getOrCreate(defects, JSON.stringify(affected), () => ({ why: `${member} ${what} (event ${row})`, ...affected }));
+    defects.getOrInsertComputed(JSON.stringify(affected), () => ({
+      why: `${member} ${what} (event ${row})`,
+      ...affected,
+    }));
   const sent = new Set([...evidence.events.keys()].flatMap((row) => history.types[history.type[row]] ?? []));
   const messages = [...sent, ...Object.keys(spec.messages)].filter((type) => isBetweenNodes(spec, type));
   const unread = memberEventsOf(evidence.recorded).find(({ body }) => body === undefined);

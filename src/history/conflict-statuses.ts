@@ -13,7 +13,6 @@
  * An update without a meaning may change what the others are allowed to do, as by freezing an account. After one, any 409 may be regular.
  */
 
-import { getOrCreate } from '../support/collections.js';
 import { readHttpStatus } from './error-table.js';
 import { canonicalJson } from './json/exact-json.js';
 import type { OperationMeaning } from './meaning-spec.js';
@@ -70,7 +69,7 @@ export function createConflictReader(initialBalances: Readonly<Fields> = {}) {
   const elements = new Set<string>();
   let hasUnknownUpdate = false;
   const keyOf = ({ key = null }: Fields) =>
-    getOrCreate(keys, canonicalJson(key), () => ({ values: new Set<string>(), deletions: 0 }));
+    keys.getOrInsertComputed(canonicalJson(key), () => ({ values: new Set<string>(), deletions: 0 }));
   const elementOf = ({ key, element }: Fields) => canonicalJson([key ?? null, element]);
 
   return {

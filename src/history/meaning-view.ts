@@ -1,4 +1,3 @@
-import { getOrCreate } from '../support/collections.js';
 import { stringifyExactJson } from '../support/exact-numbers.js';
 import type { SystemSpec } from './header.js';
 import type { History, Kind } from './history.js';
@@ -50,7 +49,7 @@ export const withOwnFields = (history: History): History => viewOf(history, crea
 function viewOf(history: History, create: (index: MeaningIndex) => History): History {
   const recorded = inOwnWords(history);
   if (recorded.header.spec.meanings === undefined) return history;
-  return getOrCreate(recorded.readings, create, () => create(meaningIndexOf(recorded))) as History;
+  return recorded.readings.getOrInsertComputed(create, () => create(meaningIndexOf(recorded))) as History;
 }
 
 /** An operation whose `result` has a value that `results` does not explain. */
@@ -85,7 +84,7 @@ interface MeaningIndex {
 }
 
 function meaningIndexOf(recorded: History): MeaningIndex {
-  return getOrCreate(recorded.readings, meaningIndexOf, () => {
+  return recorded.readings.getOrInsertComputed(meaningIndexOf, () => {
     const subjectAt = assignSubjects(recorded);
     const columns = translateColumns(recorded, subjectAt);
     const index: MeaningIndex = { recorded, subjectAt, columns, effects: new Map(), unknownWords: [] };
@@ -191,7 +190,7 @@ function translateColumns(history: History, subjectAt: MeaningIndex['subjectAt']
     if (role === 'result' || (rename.tx === undefined && rename.clock === undefined)) continue;
     const body = history.body(row);
     const [id, time] = [rename.tx, rename.clock].map((path) => path && readFieldPath(body, path));
-    if (typeof id === 'string') tx[row] = getOrCreate(keys, id, () => firstAdded + added.push(id) - 1);
+    if (typeof id === 'string') tx[row] = keys.getOrInsertComputed(id, () => firstAdded + added.push(id) - 1);
     if (Number.isSafeInteger(time)) clock[row] = time as number;
   }
   return { tx, clock, txName: (key) => added[key - firstAdded] ?? history.txName(key) };

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../support/collections.js';
 import { didYouMean } from '../support/text/did-you-mean.js';
 import type { Header } from './header.js';
 
@@ -64,11 +63,13 @@ export function createMessageMatcher<Handle>(header: Pick<Header, 'nodes' | 'spe
     send(from: string, fields: Fields, handle: Handle): void {
       const receivers = fields.to === undefined ? header.nodes.filter((name) => name !== from) : [nameOf(fields.to)];
       for (const to of receivers)
-        getOrCreate(waiting, keyOf(from, to, fields), () => ({ sent: [], first: 0 })).sent.push({
-          handle,
-          from,
-          fields,
-        });
+        waiting
+          .getOrInsertComputed(keyOf(from, to, fields), () => ({ sent: [], first: 0 }))
+          .sent.push({
+            handle,
+            from,
+            fields,
+          });
     },
     /** Returns the handle of the message, or undefined if none has been sent. A message with an `id` may arrive twice. */
     receive(to: string, fields: Fields): Handle | undefined {

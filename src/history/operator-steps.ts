@@ -1,4 +1,3 @@
-import { getOrCreate } from '../support/collections.js';
 import type { History } from './history.js';
 
 /** The body of an `operator` event: a step of one of the operator's faults is over. The event's `why` is its error. */
@@ -58,7 +57,7 @@ export function createWipeCounter(): WipeCounter {
   const firstLives = new Map<string, number[]>();
   return {
     add({ member, step, life }) {
-      if (step === 'wipe') getOrCreate(firstLives, member, () => []).push(life!);
+      if (step === 'wipe') firstLives.getOrInsertComputed(member, () => []).push(life!);
     },
     count: (member, life = Infinity) => firstLives.get(member)?.filter((first) => first <= life).length ?? 0,
   };

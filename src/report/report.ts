@@ -4,7 +4,6 @@ import type { Verdict } from '../../checkers/base/verdict.js';
 import type { RunExercise } from '../../checkers/evidence/exercise/exercise.js';
 import type { MaelstromStatistics } from '../../checkers/evidence/workloads/maelstrom-statistics.js';
 import type { ExpectedVerdict } from '../../checkers/verdict/expected-verdict.js';
-import { groupByKey } from '../support/collections.js';
 import { fileOfScenarioPath, joinScenarioPath, splitScenarioPath } from '../support/scenario-path.js';
 import { quoteShellWord } from './escape.js';
 import type { ViolationExplanation } from './explanation/step.js';
@@ -162,7 +161,7 @@ export function formatOpenObligations(obligations: readonly Obligation[]): strin
   if (open.some(({ kind }) => kind === 'completion')) return [];
   // One cause often leaves several obligations of a line open.
   const lines = [
-    ...groupByKey(open, ({ source, kind }) => `${source} ${FAULT_OBLIGATIONS.includes(kind)}`).values(),
+    ...Map.groupBy(open, ({ source, kind }) => `${source} ${FAULT_OBLIGATIONS.includes(kind)}`).values(),
   ].map(
     ([first], i) => `${i > 0 && first!.group ? `Also: ${first!.group}` : `Open: ${first!.what}`} (${first!.source}).`,
   );

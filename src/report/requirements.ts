@@ -12,7 +12,6 @@ import type { Verdict } from '../../checkers/base/verdict.js';
 import { violationsInReportOrder } from '../../checkers/base/violation-order.js';
 import { violatedRules } from '../../checkers/verdict/expected-verdict.js';
 import type { Requirement } from '../history/requirement.js';
-import { groupByKey } from '../support/collections.js';
 import type { Report } from './report.js';
 import { scenarioNameOf } from './report.js';
 
@@ -56,8 +55,8 @@ export function assessRequirements(
   reports: readonly RunOutcome[],
 ): RequirementResult[] {
   const problems = reports.flatMap((report) => listProblems(planned, report));
-  const kinds = [...groupByKey(problems, ({ kind }) => kind).values()];
-  const byScenario = groupByKey(reports, ({ file }) => scenarioNameOf(file!));
+  const kinds = [...Map.groupBy(problems, ({ kind }) => kind).values()];
+  const byScenario = Map.groupBy(reports, ({ file }) => scenarioNameOf(file!));
   return planned.map((requirement) => {
     const { name, level, sentence, link, scenarios, rules } = requirement;
     const fields = { name, level, sentence, link, rules, scenarios };

@@ -7,7 +7,6 @@ import { withCheckFields } from '../history/meaning-view.js';
 import { findReshardings } from '../history/reshardings.js';
 import { formatScenarioDuration } from '../hosts/node-api/duration.js';
 import type { OperationStep, Scenario } from '../scenario/scenario.js';
-import { groupByKey } from '../support/collections.js';
 import { pluralize } from '../support/text/pluralize.js';
 import { findUnmetBalances } from './expected-balances.js';
 import { findUnmetPublications } from './expected-publications.js';
@@ -60,7 +59,7 @@ function findUnmetSteps(scenario: Scenario, history: History, stopped: boolean):
   const steps = (scenario.steps ?? []).flatMap((one, i) =>
     listStepOperations(one).map((step) => ({ step, number: i + 1 })),
   );
-  const byPlace = groupByKey(steps, ({ step }) => step.where);
+  const byPlace = Map.groupBy(steps, ({ step }) => step.where);
   for (const { step, number } of steps) {
     const nth = counts.get(step.client) ?? 0;
     counts.set(step.client, nth + 1);

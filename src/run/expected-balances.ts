@@ -5,7 +5,6 @@ import type { History } from '../history/history.js';
 import { isFieldMap } from '../history/rename.js';
 import { traitsOf } from '../history/traits.js';
 import type { ExpectedFinalState } from '../scenario/scenario.js';
-import { getOrCreate, groupByKey } from '../support/collections.js';
 import { joinWithAnd, joinWithOr, truncateText } from '../support/text/format-text.js';
 import type { UnmetExpectation } from './result.js';
 import { formatValueRule, matchesValueRule } from './value-rule.js';
@@ -74,7 +73,7 @@ function compareAccounts(
       ({ balances }) => balances.has(account) && !matchesValueRule(rule, balances.get(account)),
     );
     if (wrong.length === 0) return [];
-    const byValue = groupByKey(wrong, ({ balances }) => formatValue(balances.get(account)));
+    const byValue = Map.groupBy(wrong, ({ balances }) => formatValue(balances.get(account)));
     const found = [...byValue].map(([value, nodes]) => `${value} on ${formatList(nodes.map(({ node }) => node))}`);
     const summary = `the final balance of account ${account} is ${formatList(found)}; expected ${formatValueRule(rule)}`;
     return [{ where, summary, events: wrong.map(({ row }) => row) }];
@@ -91,7 +90,7 @@ function compareStates(alternatives: readonly ExpectedFinalState[], reads: reado
       values.map(([name, value]) => `${name}: ${value}`),
       (words) => words.join(', '),
     )}}`;
-  const byState = groupByKey(wrong, ({ balances }) => {
+  const byState = Map.groupBy(wrong, ({ balances }) => {
     const held = named.filter((account) => balances.has(account));
     const expected = alternatives.map(({ balances: rules }) =>
       formatState(
@@ -144,7 +143,7 @@ function finalBalances(history: History): FinalRead[] {
     const ofOneAccount = isOneAccount ? { [String(account)]: balance } : {};
     const read = Object.entries(isFieldMap(balances) ? balances : ofOneAccount);
     if (read.length === 0 || dumped.has(node)) continue;
-    const known = getOrCreate(found, node, () => ({ node, row: -1, balances: new Map() }));
+    const known = found.getOrInsertComputed(node, () => ({ node, row: -1, balances: new Map() }));
     known.row = operations.end[i]!;
     for (const [name, value] of read) known.balances.set(name, value);
   }

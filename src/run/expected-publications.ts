@@ -5,7 +5,6 @@ import { nodeAt } from '../../checkers/evidence/events/incarnations.js';
 import { NODE_KINDS } from '../history/event.js';
 import type { History } from '../history/history.js';
 import type { ExpectedOrder, ExpectedPublications, PublicationFilter, Scenario } from '../scenario/scenario.js';
-import { getOrCreate, groupByKey } from '../support/collections.js';
 import { joinWithAnd, truncateText } from '../support/text/format-text.js';
 import { pluralize } from '../support/text/pluralize.js';
 import type { UnmetExpectation } from './result.js';
@@ -25,7 +24,7 @@ export function findUnmetPublications(emits: Emits, history: History): UnmetExpe
   const selectRows = createPublicationSelector(history);
   // Many entries may select the same publications.
   const bodies = new Map<number, Body>();
-  const bodyOf = (row: number) => getOrCreate(bodies, row, () => history.body(row));
+  const bodyOf = (row: number) => bodies.getOrInsertComputed(row, () => history.body(row));
   function findWrongPublication(expected: ExpectedPublications): Mismatch | undefined {
     const rows = selectRows(expected);
     return findWrongValue(expected, rows, history, bodyOf) ?? findWrongCount(expected, rows);
@@ -61,7 +60,7 @@ function listReporters(history: History): Set<string> {
 const BODY_COLUMN = 'body.';
 
 function createPublicationSelector(history: History): (filter: PublicationFilter) => number[] {
-  const sends = groupByKey(rowsOfKind(history, 'relay', 'send'), (row) => history.types[history.type[row]]);
+  const sends = Map.groupBy(rowsOfKind(history, 'relay', 'send'), (row) => history.types[history.type[row]]);
   const selectors = new Map<string, RowSelector>();
   function readColumn(row: number, column: string): unknown {
     if (column === 'from') return nodeAt(history, row);
@@ -70,11 +69,13 @@ function createPublicationSelector(history: History): (filter: PublicationFilter
   }
   return ({ pattern, having }) => {
     const isEvent = 'event' in pattern;
-    const select = getOrCreate(selectors, isEvent ? `event ${pattern.event}` : `message ${pattern.message}`, () =>
-      createRowSelector(
-        isEvent ? [...rowsOfKind(history, 'node', pattern.event)] : (sends.get(pattern.message!) ?? []),
-        readColumn,
-      ),
+    const select = selectors.getOrInsertComputed(
+      isEvent ? `event ${pattern.event}` : `message ${pattern.message}`,
+      () =>
+        createRowSelector(
+          isEvent ? [...rowsOfKind(history, 'node', pattern.event)] : (sends.get(pattern.message!) ?? []),
+          readColumn,
+        ),
     );
     const ends = Object.entries(isEvent ? { from: pattern.node } : { from: pattern.from, to: pattern.to });
     return select([
@@ -137,7 +138,7 @@ function findWrongOrder(
     const summary = `${nodeAt(history, keyless)}'s ${names[firstEntryOf(keyless)]} has no ${per}, which "per" names`;
     return { summary, events: [keyless] };
   }
-  for (const group of groupByKey(rows, (row) => JSON.stringify(readKey(row))).values()) {
+  for (const group of Map.groupBy(rows, (row) => JSON.stringify(readKey(row))).values()) {
     const key = readKey(group[0]);
     const scope = per === undefined ? '' : per === 'node' ? `at ${key}, ` : `for ${formatField(per, key)}, `;
     /** The row that has met each entry so far. An entry that is met may occur again at any time. */

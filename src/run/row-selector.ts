@@ -1,5 +1,4 @@
 import type { ValueRule } from '../scenario/scenario.js';
-import { getOrCreate } from '../support/collections.js';
 import { firstAbove } from '../support/numbers.js';
 import { PLACEHOLDER_START } from '../support/secrets/secret-placeholders.js';
 import { matchesValueRule } from './value-rule.js';
@@ -13,7 +12,8 @@ export function createRowSelector(
   read: (row: number, column: string) => unknown,
 ): RowSelector {
   const columns = new Map<string, Column>();
-  const columnOf = (name: string) => getOrCreate(columns, name, () => indexColumn(rows.map((row) => read(row, name))));
+  const columnOf = (name: string) =>
+    columns.getOrInsertComputed(name, () => indexColumn(rows.map((row) => read(row, name))));
   return (conditions) => {
     const tests = conditions.map(([name, rule]) => ({ rule, ...columnOf(name) }));
     const [narrowest] = tests.flatMap(({ rule, find }) => find(rule) ?? []).sort((a, b) => a.count - b.count);
@@ -36,7 +36,7 @@ function indexColumn(values: readonly unknown[]): Column {
   const masked: number[] = [];
   values.forEach((value, position) => {
     if (typeof value === 'string' && value.includes(PLACEHOLDER_START)) masked.push(position);
-    else if (Object(value) !== value) getOrCreate(byText, String(value), () => []).push(position);
+    else if (Object(value) !== value) byText.getOrInsertComputed(String(value), () => []).push(position);
   });
   const numberAt = (position: number) => values[position] as number;
   const byNumber = [...values.keys()]

@@ -1,4 +1,3 @@
-import { getOrCreate, groupByKey } from '../support/collections.js';
 import { firstAbove } from '../support/numbers.js';
 import { keyOfProblem, mergeRepeatedProblems, type ScenarioProblem } from './scenario-error.js';
 import { type FieldError, type FieldPath, type FractionAt, withSuggestion } from './validate/field-error.js';
@@ -89,7 +88,7 @@ export function createScenarioDocument(file: string, text: string, giveUp?: () =
     lineOf: (path) => firstAbove(lineStarts, offsetOf(root!, path, true)),
     problems(max) {
       const errors = listDistinctErrors([...repaired, ...found]);
-      const groups = [...groupByKey(errors, ({ fieldError }) => keyOfProblem(fieldError)).values()];
+      const groups = [...Map.groupBy(errors, ({ fieldError }) => keyOfProblem(fieldError)).values()];
       const placed = groups
         .slice(0, max)
         .flatMap(addSuggestions)
@@ -129,7 +128,7 @@ function addSuggestions(errors: readonly FoundError[]) {
   const byChoices = new Map<unknown, Pick<ScenarioProblem, 'message'>>();
   return errors.map(({ offset, fieldError: { key: _key, correction: _correction, schema, ...error } }) => ({
     offset,
-    details: getOrCreate(byChoices, error.choices ?? schema, () => withSuggestion(error)),
+    details: byChoices.getOrInsertComputed(error.choices ?? schema, () => withSuggestion(error)),
   }));
 }
 

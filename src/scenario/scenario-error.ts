@@ -1,4 +1,3 @@
-import { groupByKey } from '../support/collections.js';
 import { maskPasswords } from '../support/secrets/redact.js';
 import { joinWithAnd } from '../support/text/format-text.js';
 import { UserError } from '../support/user-error.js';
@@ -45,7 +44,7 @@ export function keyOfProblem({
 
 /** Shortens the problems of one file: an error that recurs is listed once, and so is advice that an error can do without. */
 export function mergeRepeatedProblems(problems: readonly ScenarioProblem[]): ScenarioProblem[] {
-  const groups = groupByKey(problems, keyOfProblem);
+  const groups = Map.groupBy(problems, keyOfProblem);
   const shown = new Set<string>();
   const isNew = (text: string) => !shown.has(text) && shown.add(text);
   const isNewHelp = (text: string) => ![...shown].some((earlier) => earlier.includes(text)) && isNew(text);

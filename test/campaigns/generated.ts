@@ -7,7 +7,6 @@ import { SYSTEMS } from '../../src/banks/registry.js';
 import { type ScenarioSource, scenarioOfSeed } from '../../src/features/search/explore/scenario-source.js';
 import { evaluateExploration } from '../../src/features/search/explore/search-obligations.js';
 import { searchPolicyOf, trySeeds } from '../../src/features/search/explore/try-seeds.js';
-import { getOrCreate } from '../../src/support/collections.js';
 import { tallyOfBatch } from './batch-tally.js';
 import type { Campaign } from './campaign.js';
 
@@ -28,7 +27,7 @@ export const generatedCampaign: Campaign = {
     ...INDEPENDENT_NODES.keys(),
   ],
   async runRange(name, first, count) {
-    const source = await getOrCreate(sources, name, () => {
+    const source = await sources.getOrInsertComputed(name, () => {
       const own = INDEPENDENT_NODES.get(name);
       return own ? planGeneratedSource(own.system, stdioNodeFlags(own.command)) : planGeneratedSource(name);
     });

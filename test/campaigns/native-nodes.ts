@@ -4,7 +4,6 @@ import { tallyRun } from '../../src/features/search/explore/tally.js';
 import { searchPolicyOf } from '../../src/features/search/explore/try-seeds.js';
 import { repeatRun } from '../../src/run/determinism.js';
 import { checkInSimulation } from '../../src/run/simulate-in-memory.js';
-import { getOrCreate } from '../../src/support/collections.js';
 import { NATIVE_COUNTERS } from '../support/native-counters.js';
 import type { Campaign } from './campaign.js';
 import { generatedCampaign, stdioNodeFlags } from './generated.js';
@@ -19,7 +18,7 @@ export const nativeNodesCampaign: Campaign = {
   cases: () => Object.keys(NATIVE_COUNTERS),
   runSeed: (name) => async (seed) => {
     const { system, build } = NATIVE_COUNTERS[name];
-    const source = await getOrCreate(sources, name, () =>
+    const source = await sources.getOrInsertComputed(name, () =>
       planGeneratedSource(system, { ...stdioNodeFlags(build()), simulator: 'native' }),
     );
     const scenario = scenarioOfSeed(source, seed);

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { tallyRun } from '../../src/features/search/explore/tally.js';
 import { openScenario } from '../../src/run/open-scenario.js';
 import { checkInSimulation } from '../../src/run/simulate-in-memory.js';
-import { getOrCreate } from '../../src/support/collections.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { guardFolder } from '../../src/support/processes/process-groups.js';
 import {
@@ -78,7 +77,7 @@ export const powerLossesCampaign: Campaign = {
     if (folder === undefined) guardFolder((folder = mkdtempSync(join(tmpdir(), 'touchstone-stores-'))));
     const path = writeStoreScenario(
       folder,
-      getOrCreate(systems, name, () => prepare(folder!)),
+      systems.getOrInsertComputed(name, () => prepare(folder!)),
       {
         workload: { clients: 3, think: '20ms', duration: `${seconds}s`, calm: 'all' },
         limits: { timeout: '300ms' },

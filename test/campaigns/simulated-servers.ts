@@ -6,7 +6,6 @@ import { createSeedTally, type SeedTally, tallyRun } from '../../src/features/se
 import { discardPooledProcesses } from '../../src/features/simulators/lockstep/pool.js';
 import { repeatRun } from '../../src/run/determinism.js';
 import { checkInSimulation } from '../../src/run/simulate-in-memory.js';
-import { getOrCreate } from '../../src/support/collections.js';
 import { locateStarterSystem } from '../support/examples/database-starters.js';
 import type { Campaign } from './campaign.js';
 import { SERVER_TRIALS } from './server-trials.js';
@@ -52,7 +51,7 @@ async function runTrial(name: string, seed: number): Promise<SeedTally> {
 }
 
 async function runGenerated(name: string, seed: number): Promise<SeedTally> {
-  const scenario = scenarioOfSeed(await getOrCreate(sources, name, () => planSource(name)), seed);
+  const scenario = scenarioOfSeed(await sources.getOrInsertComputed(name, () => planSource(name)), seed);
   const result = checkInSimulation(scenario);
   const divergence = repeatRun(scenario, result.serialize());
   const broken = divergence ? `the run did not repeat: ${JSON.stringify(divergence)}` : result.broken;

@@ -13,7 +13,6 @@ import { editorSchema, schemaForSystem } from '../../src/scenario/schema/scenari
 import { SPEC_SECTIONS } from '../../src/scenario/system-file/definition.js';
 import { GENERATOR_WORDS } from '../../src/scenario/system-file/generator-schema.js';
 import { systemEditorSchema } from '../../src/scenario/system-file/schema.js';
-import { groupByKey } from '../../src/support/collections.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { FAULTS } from '../../src/system/faults/registry.js';
 import { describeFaultsByHost } from './fault-hosts.js';
@@ -82,10 +81,10 @@ function listFlags(command: Command): DocumentedFlag[] {
 
 /** Returns the most frequent meaning of each flag, if several commands have it. */
 function findSharedFlags(commands: readonly Command[]): DocumentedFlag[] {
-  return [...groupByKey(commands.flatMap(listFlags), ({ name }) => name).values()]
+  return [...Map.groupBy(commands.flatMap(listFlags), ({ name }) => name).values()]
     .flatMap((uses) => {
       // Of two equally frequent meanings, the shorter one is the more general.
-      const [usual] = [...groupByKey(uses, ({ row }) => row.join()).values()].sort(
+      const [usual] = [...Map.groupBy(uses, ({ row }) => row.join()).values()].sort(
         (a, b) => b.length - a.length || a[0].row[1].length - b[0].row[1].length,
       );
       return usual.length > 1 ? usual[0] : [];

@@ -1,4 +1,3 @@
-import { getOrCreate, groupByKey } from '../../src/support/collections.js';
 import { inlineCode, markdownTable } from './markdown.js';
 
 /** The JSON Schema keywords that the reference manual shows. */
@@ -59,7 +58,9 @@ export function listSchemaRows(
   /** Adds the rows that refer to earlier maps, and returns the keys that they cover. */
   function addRepeatedKeys({ properties = {}, required = [] }: DocumentedSchema, path: string): string[] {
     const identify = (key: string) => JSON.stringify([key, required.includes(key), resolve(properties[key], root)]);
-    const byParent = groupByKey(Object.keys(properties), (key) => getOrCreate(firstParents, identify(key), () => path));
+    const byParent = Map.groupBy(Object.keys(properties), (key) =>
+      firstParents.getOrInsertComputed(identify(key), () => path),
+    );
     return [...byParent].flatMap(([first, keys]) => {
       if (first === path || keys.map(identify).join().length < MIN_SHARED_LENGTH) return [];
       const names = keys.map((key) => inlineCode(`${path}.${key}`)).join(', ');
@@ -88,7 +89,8 @@ export function listSchemaRows(
     if (rows.has(path) || omitted.includes(path)) return;
     const key = resolve(declared, root);
     const description = key.description?.replace(/(?<![.?])$/, '.') ?? '';
-    const first = description.length < MIN_SHARED_DESCRIPTION ? path : getOrCreate(firstKeys, description, () => path);
+    const first =
+      description.length < MIN_SHARED_DESCRIPTION ? path : firstKeys.getOrInsertComputed(description, () => path);
     const notes = [
       isRequired && !isOutput ? 'Required.' : '',
       first === path ? description : `As for ${inlineCode(first)}.`,

@@ -1,6 +1,5 @@
 import { declaredLevelOf } from '../../../src/history/bank-consistency.js';
 import type { History } from '../../../src/history/history.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import {
   addExact,
   type ExactNumber,
@@ -41,7 +40,7 @@ type Subject = string | typeof TOTAL;
 function indexByAccount(transfers: readonly TransferCall[], time: 'invoke' | 'end') {
   const accounts = new Map<Subject, { times: number[]; sums: AccountSum[]; transfers: TransferCall[] }>();
   const entryOf = (account: Subject) =>
-    getOrCreate(accounts, account, () => ({ times: [], sums: [EMPTY_SUM], transfers: [] }));
+    accounts.getOrInsertComputed(account, () => ({ times: [], sums: [EMPTY_SUM], transfers: [] }));
   function add(transfer: TransferCall, account: Subject, change: ExactNumber): void {
     if (change === 0) return;
     const entry = entryOf(account);

@@ -1,7 +1,6 @@
 import { declaredLevelOf } from '../../../src/history/bank-consistency.js';
 import { HARNESS } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { createFindings, type Explanation, type FindingsBuilder } from '../../base/findings.js';
 import { type BankCall, limitsOf, openBankOf, refuteLimits, type TransferCall } from '../../evidence/bank/calls.js';
 import { callStep, formatCallResult, formatTransferCall } from '../../evidence/bank/format.js';
@@ -57,8 +56,7 @@ export function checkBankFreshness(history: History, guarantee: FreshnessGuarant
   const scopeOf = ({ session }: BankCall) => (guarantee.scope === 'session' ? session : -1);
   const isByAccount = guarantee.scope === 'session' && declaredLevelOf(history.header) === undefined;
   const pastOf = (call: BankCall) =>
-    getOrCreate(
-      pasts,
+    pasts.getOrInsertComputed(
       scopeOf(call),
       (): Past => ({ cut: 0, stamps: new Map(), sums: new Map(), ...(isByAccount && { floors: new Map() }) }),
     );

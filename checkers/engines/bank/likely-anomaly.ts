@@ -1,5 +1,4 @@
 import type { History } from '../../../src/history/history.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { type ExactNumber, isBelow, isNegative, subtractExact } from '../../../src/support/exact-numbers.js';
 import { pluralize } from '../../../src/support/text/pluralize.js';
 import { type Diagnosis, type Explanation, nameLikelyCause, step } from '../../base/findings.js';
@@ -227,7 +226,7 @@ function findRepeatsApplied({ history, read, allowance }: Anomaly): Mistake[] | 
   for (const row of rowsOfKind(history, 'relay', 'deliver')) {
     const send = history.ref[row];
     if (row > read.invoke || send < 0 || history.processes[history.process[send]].role === 'node') continue;
-    getOrCreate(requests, txAt(history, send), () => []).push(send);
+    requests.getOrInsertComputed(txAt(history, send), () => []).push(send);
   }
   const { transfers } = openBankOf(history);
   const repeated = transfers.filter(({ tx, end }) => end < read.invoke && (requests.get(tx)?.length ?? 0) > 1);
@@ -291,7 +290,7 @@ function findWrongTransfers(anomaly: Anomaly): Mistake[] | undefined {
 const definiteErrorsOf = oncePerHistory((history) => {
   const errors = new Map<unknown, number[]>();
   for (const reply of clientRepliesOf(history))
-    if (isDefiniteErrorReply(history, reply)) getOrCreate(errors, reply.operation, () => []).push(reply.row);
+    if (isDefiniteErrorReply(history, reply)) errors.getOrInsertComputed(reply.operation, () => []).push(reply.row);
   return errors;
 });
 

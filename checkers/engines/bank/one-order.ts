@@ -1,6 +1,5 @@
 import { BANK_LEVELS, declaredLevelOf } from '../../../src/history/bank-consistency.js';
 import type { History } from '../../../src/history/history.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { openBankOf } from '../../evidence/bank/calls.js';
@@ -35,7 +34,7 @@ export const hasIndependentNodes = oncePerHistory((history): boolean => {
   const deliveries = [...rowsOfKind(history, 'relay', 'deliver')].filter((row) => ref[row] >= 0);
   const deliveredAt = new Map(deliveries.toReversed().map((row) => [ref[row], row]));
   const fromPeers = deliveries.filter((row) => processes[process[ref[row]]].role === 'node');
-  const byReceiver = groupByKey(fromPeers, (row) => process[row]);
+  const byReceiver = Map.groupBy(fromPeers, (row) => process[row]);
   const applied = new Set(
     openBankOf(history).transfers.flatMap(({ is, operation }) => (is === 'applied' ? operation : [])),
   );

@@ -4,7 +4,6 @@
  */
 
 import type { History } from '../../../src/history/history.js';
-import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
 import { addExact, type ExactNumber, minExact } from '../../../src/support/exact-numbers.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { type BankCall, openBankOf, type ReadCall, type TransferCall } from '../../evidence/bank/calls.js';
@@ -38,8 +37,8 @@ function listTimings(history: History): ((transfer: TransferCall) => number)[] {
   for (const row of rowsOfKind(history, 'relay', 'deliver')) {
     const send = history.ref[row];
     if (send < 0 || history.tx[send] < 0 || history.processes[history.process[row]].role !== 'node') continue;
-    const arrivals = getOrCreate(arrivalsByNode, history.process[row], () => new Map());
-    getOrCreate(arrivals, txAt(history, send), () => row);
+    const arrivals = arrivalsByNode.getOrInsertComputed(history.process[row], () => new Map());
+    arrivals.getOrInsertComputed(txAt(history, send), () => row);
   }
   const repliedAt = (transfer: TransferCall) => replyEventOf(history, transfer);
   const byArrival = Array.from(
@@ -61,7 +60,7 @@ function explainsResults(history: History, order: readonly TransferCall[], final
   const add = (hash: number, [account, amount]: readonly [string, ExactNumber]) =>
     (hash + Math.imul(weights.get(account)!, hashOf(amount))) | 0;
   const jointReads = observations.filter((call): call is ReadCall => call.is === 'read' && call.balances.length > 1);
-  const unexplained = new Map(groupByKey(jointReads, (read) => read.balances.reduce(add, 0)));
+  const unexplained = new Map(Map.groupBy(jointReads, (read) => read.balances.reduce(add, 0)));
   const held = new Map(
     Array.from(balances, ([account, balance]) => [account, { all: new Set([balance]), min: balance }]),
   );

@@ -8,7 +8,6 @@
 
 import { HARNESS } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import { addExact, type ExactNumber } from '../../../src/support/exact-numbers.js';
 import type { Diagnosis } from '../../base/findings.js';
 import { type BankCall, openBankOf, type TransferCall } from '../../evidence/bank/calls.js';
@@ -92,7 +91,7 @@ export function findSessionOrder(history: History, limits: SearchLimits): Diagno
 function listSessions(calls: readonly BankCall[]): BankCall[][] {
   const isSeen = (call: BankCall) => call.is === 'read' || (call.is === 'applied' && call.end === call.timeout);
   const seen = calls.filter((call) => call.client !== HARNESS && isSeen(call));
-  return [...groupByKey(seen, ({ session }) => session).values()].map((all) => {
+  return [...Map.groupBy(seen, ({ session }) => session).values()].map((all) => {
     const ordered: BankCall[] = [];
     for (const call of all) if ((ordered.at(-1)?.end ?? -1) < call.invoke) ordered.push(call);
     return ordered;

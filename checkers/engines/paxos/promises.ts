@@ -1,4 +1,4 @@
-import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
+import { addIfAbsent } from '../../../src/support/collections.js';
 import { step } from '../../base/findings.js';
 import { formatIncarnation } from '../../evidence/events/incarnations.js';
 import {
@@ -47,7 +47,7 @@ export function onPromise(state: PaxosState, { row, node, group, ballot, instanc
     if (checkLatestVote(state, group, promise, instance)) checkInventedVote(state, group, promise, instance);
   }
   checkOmittedVotes(state, group, promise);
-  getOrCreate(state.ballotStateOf(group, ballot).promises, node, () => promise);
+  state.ballotStateOf(group, ballot).promises.getOrInsertComputed(node, () => promise);
   state.ballotStateOf(group, ballot).messages.push(row);
   const known = state.promised.get(node);
   if (known === undefined || isLowerBallot(known.ballot, ballot)) state.promised.set(node, promise);

@@ -1,7 +1,7 @@
 import type { ConsensusSpec } from '../../../src/history/consensus-spec.js';
 import { holdersOf } from '../../../src/history/groups.js';
 import type { History } from '../../../src/history/history.js';
-import { appendCompact, getOrCreate } from '../../../src/support/collections.js';
+import { appendCompact } from '../../../src/support/collections.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 import { joinWithAnd } from '../../../src/support/text/format-text.js';
 import { createFindings, step } from '../../base/findings.js';
@@ -140,7 +140,7 @@ export function createPaxosState(history: History, { events, ordered = '' }: Con
   const slots: VoteTally[][] = [];
   const ballots = new Map<string, BallotState>();
   const logs = new Map<number, ReturnType<typeof createClusterLog>>();
-  const logOf = (group: number) => getOrCreate(logs, group, createClusterLog);
+  const logOf = (group: number) => logs.getOrInsertComputed(group, createClusterLog);
   const talliesOf = (group: number, slot: Pick<PaxosInstance, 'phase' | 'number'>) =>
     logOf(group).bySlot.get(slot) ?? [];
   const isMajority = (count: number, group: number) => count * 2 > nodes[group].length;
@@ -184,8 +184,7 @@ export function createPaxosState(history: History, { events, ordered = '' }: Con
       return names[group] ? `${slot} of ${names[group]}` : slot;
     },
     ballotStateOf: (group: number, ballot: ObservedBallot) =>
-      getOrCreate(
-        ballots,
+      ballots.getOrInsertComputed(
         `${group} ${ballot.key}`,
         (): BallotState => ({ group, ballot, promises: new Map(), messages: [] }),
       ),

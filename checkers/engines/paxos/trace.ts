@@ -1,6 +1,5 @@
 import { HARNESS } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import { step } from '../../base/findings.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import type { ViolationStep } from '../../base/verdict.js';
@@ -30,12 +29,12 @@ export const paxosTraceOf = oncePerHistory((history: History) => {
   if (spec === undefined) return undefined;
   const paxos = readPaxosState(history, spec, history.length);
   const tallies = paxos.slots.flat().sort((a, b) => proposalRowOf(a) - proposalRowOf(b));
-  const talliesByTx = groupByKey(tallies, ({ value }) => value.tx);
+  const talliesByTx = Map.groupBy(tallies, ({ value }) => value.tx);
   const nodeSends = rowsOfKind(history, 'relay', 'send').filter((row) => nodeAt(history, row) !== HARNESS);
-  const sends = groupByKey(nodeSends, (row) => transactionNamedBy(history, row));
-  const deliveries = groupByKey(rowsOfKind(history, 'relay', 'deliver'), (row) => history.ref[row]);
-  const holdings = groupByKey(accountActionsOf(history), ({ node, account }) => `${node} ${account}`);
-  const executions = groupByKey(rowsOfKind(history, 'node', spec.events.execute), (row) => {
+  const sends = Map.groupBy(nodeSends, (row) => transactionNamedBy(history, row));
+  const deliveries = Map.groupBy(rowsOfKind(history, 'relay', 'deliver'), (row) => history.ref[row]);
+  const holdings = Map.groupBy(accountActionsOf(history), ({ node, account }) => `${node} ${account}`);
+  const executions = Map.groupBy(rowsOfKind(history, 'node', spec.events.execute), (row) => {
     return `${paxos.groupOf(nodeAt(history, row))} ${parseInstances([history.body(row)])?.[0][0].key}`;
   });
   const talliesFor = (group: number, tx: string) =>

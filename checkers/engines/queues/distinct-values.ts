@@ -1,4 +1,3 @@
-import { groupByKey } from '../../../src/support/collections.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 import type { TimedOp } from '../order/model.js';
 import type { QueueOp } from './model.js';
@@ -66,7 +65,7 @@ function findOvertakingInDrain(stays: readonly Stay[], tasks: readonly TimedOp<Q
   const drained = stays
     .filter((stay) => positionOf(stay) !== undefined)
     .sort((a, b) => positionOf(a)! - positionOf(b)!);
-  for (const drain of groupByKey(drained, ({ dequeue }) => dequeue.invoke).values()) {
+  for (const drain of Map.groupBy(drained, ({ dequeue }) => dequeue.invoke).values()) {
     /** Of the values listed so far, the last to enter. */
     let [behind] = drain;
     for (const ahead of drain) {

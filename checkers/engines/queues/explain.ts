@@ -1,5 +1,4 @@
 import type { History } from '../../../src/history/history.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import { pluralize } from '../../../src/support/text/pluralize.js';
 import { type Explanation, failingStep, step } from '../../base/findings.js';
 import { nodeAt } from '../../evidence/events/incarnations.js';
@@ -69,7 +68,7 @@ function describeRepeats(tasks: readonly TimedOp<QueueOp>[]): string {
   const dequeues = tasks.flatMap(({ op, invoke, end = Infinity }) =>
     op.is === 'dequeue' && op.value !== undefined ? [{ value: op.value, invoke, end }] : [],
   );
-  const repeats = [...groupByKey(dequeues, ({ value }) => value).values()].filter(({ length }) => length > 1);
+  const repeats = [...Map.groupBy(dequeues, ({ value }) => value).values()].filter(({ length }) => length > 1);
   if (repeats.length < 2) return '';
   const sequential = repeats.filter((calls) => calls.some(({ end }) => end < calls.at(-1)!.invoke)).length;
   return ` In all, ${repeats.length} elements were returned more than once, ${sequential || 'none'} of them again after a dequeue had completed.`;

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../src/support/collections.js';
 import {
   acceptsValue,
   NEVER,
@@ -138,7 +137,7 @@ function createCallPool({ calls, values }: ValueGraph) {
   const completed: number[] = [];
   const indeterminateByEffect = new Map<RegisterEffect, number[]>();
   for (const [call, { end, effect }] of calls.entries())
-    (end < NEVER ? completed : getOrCreate(indeterminateByEffect, effect, (): number[] => [])).push(call);
+    (end < NEVER ? completed : indeterminateByEffect.getOrInsertComputed(effect, (): number[] => [])).push(call);
   let last = calls.length;
   for (const call of [...completed, calls.length]) {
     next[last] = call;

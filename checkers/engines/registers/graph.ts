@@ -1,5 +1,3 @@
-import { getOrCreate } from '../../../src/support/collections.js';
-
 /** The completion time of an indeterminate call, and any other time that never comes. */
 export const NEVER = Number.POSITIVE_INFINITY;
 export const NO_VALUE = -1;
@@ -115,20 +113,20 @@ export function createGraphBuilder() {
     return effect;
   }
 
-  const shared = (key: number | string, spec: EffectSpec) => getOrCreate(effects, key, () => addEffect(spec));
+  const shared = (key: number | string, spec: EffectSpec) => effects.getOrInsertComputed(key, () => addEffect(spec));
   const read = (value: number) => shared(3 * value, { finds: value });
   addValue(); // UNREAD_VALUE
   return {
     graph,
     addEffect,
-    numberOf: (value: string | null) => getOrCreate(numbers, value, addValue),
+    numberOf: (value: string | null) => numbers.getOrInsertComputed(value, addValue),
     read,
     write: (value: number) => shared(3 * value + 1, { writes: value }),
     failedCas: (value: number) => shared(3 * value + 2, { avoids: value }),
     cas: (from: number, to: number) =>
       from === to ? read(from) : shared(`${from} ${to}`, { finds: from, edges: [[from, to]] }),
     /** Fits anywhere and changes nothing: it rules out only a value that never occurs. */
-    noOp: () => getOrCreate(effects, 'no-op', () => addEffect({ avoids: addValue() })),
+    noOp: () => effects.getOrInsertComputed('no-op', () => addEffect({ avoids: addValue() })),
     /** Calls must be added in invocation order. An indeterminate observer constrains nothing, so it is dropped. */
     addCall(task: number, effect: RegisterEffect, invoke: number, end = NEVER): void {
       if (end < NEVER || !effect.isObserver)

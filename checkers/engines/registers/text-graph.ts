@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../src/support/collections.js';
 import type { TimedOp } from '../order/model.js';
 import { createGraphBuilder, type GraphBuilder, type RegisterEffect, UNREAD_VALUE, type ValueGraph } from './graph.js';
 import type { RegisterOp } from './model.js';
@@ -67,7 +66,7 @@ function collectVocabulary(tasks: readonly TimedOp<RegisterOp>[], initialStates:
     const { written, appended: text } = op;
     if (typeof written === 'string') roots.add(written);
     if (text !== undefined && text !== '')
-      getOrCreate(suffixes, text, () => ({ text, count: 0, edges: new Map() })).count++;
+      suffixes.getOrInsertComputed(text, () => ({ text, count: 0, edges: new Map() })).count++;
   }
   const lengthsOf = (texts: Iterable<string>) => [...new Set(Array.from(texts, (text) => text.length))];
   return { roots, suffixes, rootLengths: lengthsOf(roots), suffixLengths: lengthsOf(suffixes.keys()) };

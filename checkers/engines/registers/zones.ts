@@ -1,6 +1,5 @@
 import { OBJECT_OP, type ObjectLog } from '../../../src/history/object-log.js';
 import { createVersionTable, internKey, internVersion } from '../../../src/history/transactions/version-table.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 
 /** Indexes of the operations, on one value or two, that show that a register is not linearizable. */
 export type ZoneConflict = readonly number[];
@@ -36,7 +35,7 @@ export function findZoneConflicts(log: ObjectLog): Map<number, ZoneConflict> | u
   const conflicts = new Map<number, ZoneConflict>();
   const addConflict = (...indexes: number[]) => {
     const present = [...new Set(indexes)].filter((index) => index >= 0);
-    getOrCreate(conflicts, log.object[present[0]], () => present);
+    conflicts.getOrInsertComputed(log.object[present[0]], () => present);
   };
   const from = new Float64Array(zones.count);
   const to = new Float64Array(zones.count);

@@ -10,7 +10,6 @@
  * The last two describe the state of one replica, so both reads must have gone to the same node, as far as that is known.
  */
 
-import { getOrCreate } from '../../../src/support/collections.js';
 import { firstAboveIn } from '../../evidence/stores/columns.js';
 import { ACCESS, FROM_START } from '../../evidence/stores/log.js';
 import {
@@ -159,9 +158,9 @@ function createObservations(graph: StoreGraph, nodeOf: NodeOfOperation) {
     for (let at = 0; at < operation.length; at++) {
       for (let link = links.first[operation[at]]; link < links.first[operation[at] + 1]; link++) {
         if (source[link] < 0) continue;
-        const bySession = getOrCreate(index[session[at]], nodeOf(operation[at]), () => new Map());
-        const reads = getOrCreate(bySession, session[source[link]], () => ({ at: [], links: [] }));
-        if (reads.links.length > 0 && source[reads.links.at(-1)] >= source[link]) continue;
+        const bySession = index[session[at]].getOrInsertComputed(nodeOf(operation[at]), () => new Map());
+        const reads = bySession.getOrInsertComputed(session[source[link]], () => ({ at: [], links: [] }));
+        if (reads.links.length > 0 && source[reads.links.at(-1)!] >= source[link]) continue;
         reads.at.push(at);
         reads.links.push(link);
       }
@@ -207,7 +206,7 @@ function findReorderedAppends(
     const older = source[link];
     latest[link] = Math.max(older, link > begin ? latest[link - 1] : -1);
     if (older < 0 || older === latest[link] || cell[link] >= log.keys || isList[cell[link]] === 0) continue;
-    const known = getOrCreate(tested, operation[older], () => []);
+    const known = tested.getOrInsertComputed(operation[older], () => []);
     for (let earlier = link - 1; earlier >= begin && latest[earlier] > older; earlier--) {
       const newer = source[earlier];
       limit.steps -= 1 + known.length;

@@ -12,7 +12,6 @@ import { type ObjectLog, objectLogOf } from '../../../src/history/object-log.js'
 import { isConvertedLog, transactionsOf } from '../../../src/history/transactions/from-history.js';
 import { describeAmbiguousInitialValue } from '../../../src/history/transactions/preloaded.js';
 import { importedWorkloadLogOf } from '../../../src/history/workload-log.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import type { Checker, Findings } from '../../base/checker.js';
 import { createFindings, MAX_LISTED_VIOLATIONS, unsupportedFindings } from '../../base/findings.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
@@ -58,7 +57,8 @@ export function checkStoreLogs(
   property: Parameters<typeof checkInterpretations>[2],
   checkOne: (analysis: StoreAnalysis) => Findings,
 ): Findings {
-  const check = (key: object, create: () => StoreAnalysis) => checkOne(getOrCreate(analysesOf(history), key, create));
+  const check = (key: object, create: () => StoreAnalysis) =>
+    checkOne(analysesOf(history).getOrInsertComputed(key, create));
   const objects = objectLogOf(history);
   if (objects?.kind === 'register' || objects?.kind === 'map') {
     // Only Knossos takes a successful read of nil for an unknown result, and it has no session checks.

@@ -1,6 +1,5 @@
 import { findFaultKind, isFaultGenerator } from '../../../src/history/fault-kinds.js';
 import type { History } from '../../../src/history/history.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { rowsOfKind } from '../events/event-index.js';
 import { incarnationEndKindsOf, nodeAt } from '../events/incarnations.js';
@@ -63,8 +62,8 @@ export function createClusterHealth(history: History, nodes: readonly string[], 
     const to = history.participants[history.to[row]];
     // A message to a node that is down says nothing about the link.
     if (from === to || !running.has(from) || !running.has(to)) return;
-    const outgoing = getOrCreate(links, from, () => new Map<string, Link>());
-    const link = getOrCreate(outgoing, to, () => ({ isLatestLost: false, lostTypes: new Set<number>() }));
+    const outgoing = links.getOrInsertComputed(from, () => new Map<string, Link>());
+    const link = outgoing.getOrInsertComputed(to, () => ({ isLatestLost: false, lostTypes: new Set<number>() }));
     link.isLatestLost = !arrivesInTime(row);
     if (link.isLatestLost) link.lostTypes.add(history.type[row]);
     else link.lostTypes.delete(history.type[row]);

@@ -3,7 +3,6 @@ import { findFaultKind, isFaultGenerator } from '../../../src/history/fault-kind
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { traitsOf } from '../../../src/history/traits.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import { operationClassesOf } from '../calls/operation-classes.js';
 import { clientOperationsOf } from '../calls/operations.js';
 import { faultImpactOf, faultInstancesOf } from '../faults/fault-impact.js';
@@ -56,7 +55,7 @@ export function findLastingFailures(
   if (ignored !== undefined) return ignored;
   if (own.filter((i) => !isAcknowledged(i)).length < MIN_RECOVERY_ATTEMPTS) return [];
   // A node that serves reads may refuse writes, but must not break on them all.
-  const byKind = [...groupByKey(own, name).values()].map((sent) =>
+  const byKind = [...Map.groupBy(own, name).values()].map((sent) =>
     listUnexplained(
       history,
       node,
@@ -109,7 +108,7 @@ function findIgnoredKind(
   const { hasAdapterErrors, toleratesErrors } = traitsOf(history.header.spec);
   const mustReply = !hasAdapterErrors && !toleratesErrors && faultImpactOf(history).lastEnd < 0;
   const waitOf = (i: number) => history.time[end[i]] - history.time[invoke[i]];
-  return [...groupByKey(own, name).values()]
+  return [...Map.groupBy(own, name).values()]
     .map((sent) => sent.slice(sent.findLastIndex((i) => isExpected(i) || !isUnexplainedTimeout(history, i)) + 1))
     .filter((timeouts) => timeouts.length > 0)
     .find((timeouts) => mustReply || timeouts.reduce((sum, i) => sum + waitOf(i), 0) >= LONG_SILENCE);

@@ -7,7 +7,6 @@
 import { TIMED_OUT } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
 import { traitsOf } from '../../../src/history/traits.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { operationClassesOf } from '../calls/operation-classes.js';
@@ -31,8 +30,8 @@ export function findRecurringLosses(history: History, isExpected: (operation: nu
     const lost = sent.filter((i) => !isHarness(i) && isLost(i) && !isExpected(i) && !isExplained(history, node, i));
     const served = sent.filter((i) => ending[i] === ENDED_OK && !isHarness(i));
     // Each fault may cause an election of its own.
-    for (const losses of groupByKey(lost, (i) => firstAbove(faultBegins, invoke[i])).values()) {
-      const occasions = [...groupByKey(losses, (i) => firstAbove(served, i))];
+    for (const losses of Map.groupBy(lost, (i) => firstAbove(faultBegins, invoke[i])).values()) {
+      const occasions = [...Map.groupBy(losses, (i) => firstAbove(served, i))];
       // Before its first result, a node may still be starting.
       const firsts = occasions.flatMap(([servedBefore, [first]]) => (servedBefore > 0 ? first : []));
       const separate = listConsecutive(history, firsts);

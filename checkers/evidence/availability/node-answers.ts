@@ -2,7 +2,6 @@ import { listDefaultRedirects } from '../../../src/history/error-table.js';
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
-import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { interpretClass, type ReplyMeaning } from '../calls/classify-reply.js';
@@ -25,21 +24,21 @@ import { MIN_ATTEMPTS, MIN_PATIENCE_SHARE, MIN_RECOVERY_ATTEMPTS, MIN_SIMILAR_FO
 export const requestsByNodeOf = oncePerHistory((history) => {
   const { invoke, end, at } = clientOperationsOf(history);
   const completed = [...invoke.keys()].filter((i) => end[i] >= 0);
-  return groupByKey(completed, (i) => addressedMemberOf(history, invoke[i]) ?? history.participants[at[i]]);
+  return Map.groupBy(completed, (i) => addressedMemberOf(history, invoke[i]) ?? history.participants[at[i]]);
 });
 
 /** The same operations, by the node that served them. That differs if a broker chose it. */
 export const requestsByServerOf = oncePerHistory((history) => {
   const { invoke, end, at } = clientOperationsOf(history);
   const completed = [...invoke.keys()].filter((i) => end[i] >= 0);
-  return groupByKey(completed, (i) => askedMembersOf(history).get(invoke[i]) ?? history.participants[at[i]]);
+  return Map.groupBy(completed, (i) => askedMembersOf(history).get(invoke[i]) ?? history.participants[at[i]]);
 });
 
 /** The same, split by kind of operation. */
 export const requestsByKindOf = oncePerHistory((history) => {
   const operations = clientOperationsOf(history);
   return [...requestsByNodeOf(history)].flatMap(([node, own]) =>
-    [...groupByKey(own, (i) => String(operations.name(i)))].map(([name, sent]) => ({ node, name, sent })),
+    [...Map.groupBy(own, (i) => String(operations.name(i)))].map(([name, sent]) => ({ node, name, sent })),
   );
 });
 
@@ -60,7 +59,7 @@ export const mayHaveOneLeader = oncePerHistory((history) => {
   const lastUpdates = [...requestsByNodeOf(history).values()].flatMap((sent) => sent.findLast(isUpdate) ?? []);
   if (lastUpdates.filter((i) => wasServed(history, i)).length <= 1) return true;
   const served = [...invoke.keys()].filter((i) => isUpdate(i) && wasServed(history, i));
-  const byKey = [...groupByKey(served, (i) => subjectOf(history, i)).values()];
+  const byKey = [...Map.groupBy(served, (i) => subjectOf(history, i)).values()];
   const hasOneOwner = (sent: number[]) =>
     sent.every(
       (i, n) => n === 0 || at[i] === at[sent[n - 1]] || faultLookupOf(history)(invoke[sent[n - 1]], invoke[i]),
@@ -122,7 +121,7 @@ function subjectOf(history: History, operation: number): string {
 const serversOf = oncePerHistory((history) => {
   const servers = new Map<string, Set<number>>();
   for (const [i, node] of clientOperationsOf(history).at.entries())
-    if (wasServed(history, i)) getOrCreate(servers, subjectOf(history, i), () => new Set()).add(node);
+    if (wasServed(history, i)) servers.getOrInsertComputed(subjectOf(history, i), () => new Set()).add(node);
   return servers;
 });
 

@@ -4,7 +4,6 @@ import type { History } from '../../../src/history/history.js';
 import { meaningOf } from '../../../src/history/meaning.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import type { ReplyClass } from '../calls/classify-reply.js';
 import { operationClassesOf } from '../calls/operation-classes.js';
@@ -68,9 +67,9 @@ export const lastingOutagesOf = oncePerHistory((history: History): LastingOutage
 
   // A snapshot may stay incomplete for good, and snapshot-consistency checks whether it should have.
   const own = [...invoke.keys()].filter((i) => !isHarness(i) && end[i] >= 0 && args(i).do !== spec.snapshots?.collect);
-  const kinds = [...groupByKey(own, (i) => `${args(i).do} ${isUpdateIn(spec, args(i))}`).values()];
+  const kinds = [...Map.groupBy(own, (i) => `${args(i).do} ${isUpdateIn(spec, args(i))}`).values()];
   const silences = kinds.flatMap((operations) =>
-    [...groupByKey(operations, (i) => history.participants[at[i]])].flatMap(([silentNode, sent]) =>
+    [...Map.groupBy(operations, (i) => history.participants[at[i]])].flatMap(([silentNode, sent]) =>
       findOutage(sent, WAS_UNAVAILABLE).map((outage) => ({ ...outage, silentNode })),
     ),
   );

@@ -5,7 +5,6 @@ import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { meaningOf } from '../../../src/history/meaning.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import { operationClassesOf } from '../calls/operation-classes.js';
 import { operationEffectsOf, TOOK_EFFECT } from '../calls/operation-effects.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../calls/operations.js';
@@ -45,9 +44,9 @@ export function findSkippedMiss(history: History, names: readonly string[]): num
   const isModeled = (i: number) => names.includes(meaningAt(history, i));
   const skipped = [...invoke.keys()].filter((i) => isSkipped(i) && isModeled(i));
   if (!skipped.some((i) => isRead(history, i))) return undefined;
-  const byKey = groupByKey([...invoke.keys()].filter(isModeled), (i) => canonicalJson(args(i).key));
+  const byKey = Map.groupBy([...invoke.keys()].filter(isModeled), (i) => canonicalJson(args(i).key));
   const reads = [...byKey.values()].flatMap((operations) => followKey(history, operations));
-  for (const [code, operations] of groupByKey(skipped, (i) => classes[i].code)) {
+  for (const [code, operations] of Map.groupBy(skipped, (i) => classes[i].code)) {
     const declined = new Set(operations);
     const misses = reads.filter(({ operation, value }) => declined.has(operation) && value === 'present');
     // A bare {ok: false} gives no other reason.

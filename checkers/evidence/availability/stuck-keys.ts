@@ -15,7 +15,7 @@ import { withCheckFields } from '../../../src/history/meaning-view.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { isConflictCode, isTurnedAwayCode, listUpdateKeys } from '../../../src/history/update-keys.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
-import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
+import { addIfAbsent } from '../../../src/support/collections.js';
 import { joinWithAnd, truncateText } from '../../../src/support/text/format-text.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { operationClassesOf } from '../calls/operation-classes.js';
@@ -49,7 +49,7 @@ export const stuckKeysOf = oncePerHistory((recorded: History): StuckKey[] => {
   const meaningAt = (i: number) => meaningOf(spec, String(args(i).do));
   const byKey = new Map<string, number[]>();
   for (const i of updates)
-    for (const key of listUpdateKeys(meaningAt(i), args(i))) getOrCreate(byKey, key, () => []).push(i);
+    for (const key of listUpdateKeys(meaningAt(i), args(i))) byKey.getOrInsertComputed(key, () => []).push(i);
   const isServed = (i: number) => classes[i].class === 'acknowledged';
   const lastServed = new Map(updates.filter(isServed).map((i) => [args(i).do, i]));
   const servedSinceFaults = updates.filter((i) => isServed(i) && invoke[i] > lastEnd);

@@ -1,7 +1,6 @@
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { traitsOf } from '../../../src/history/traits.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 import { isException } from '../calls/classify-reply.js';
 import { operationClassesOf } from '../calls/operation-classes.js';
@@ -23,7 +22,7 @@ export function listUnexplainedExceptions(history: History): number[] {
   const unexplained = requestsByKindOf(history).flatMap(({ sent }) => {
     const firstServed = sent.find((i) => classes[i].class === 'acknowledged') ?? Infinity;
     const falseRedirects = findFalseRedirects(history, sent);
-    return [...groupByKey(sent, client).values()].flatMap((own) => {
+    return [...Map.groupBy(sent, client).values()].flatMap((own) => {
       let servedAt = -1;
       return own.filter((i) => {
         if (classes[i].class === 'acknowledged') servedAt = invoke[i];

@@ -2,7 +2,7 @@ import type { Header } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { ownFieldAt, ownNameAt } from '../../../src/history/meaning.js';
 import { traitsOf } from '../../../src/history/traits.js';
-import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
+import { addIfAbsent } from '../../../src/support/collections.js';
 import {
   type ExactNumber,
   isExactNumber,
@@ -285,7 +285,7 @@ function createFieldLookup(history: History): (invoke: number) => OwnFields {
   if (history.header.spec.meanings === undefined) return () => DEFAULT_FIELDS;
   const byOperation = new Map<string, OwnFields>();
   return (invoke) =>
-    getOrCreate(byOperation, ownNameAt(history, invoke), () => ({
+    byOperation.getOrInsertComputed(ownNameAt(history, invoke), () => ({
       amount: ownFieldAt(history, invoke, 'amount'),
       position: ownFieldAt(history, invoke, 'position'),
     }));
@@ -315,7 +315,7 @@ function createDoubtResolver(history: History): (operation: number) => Outcome {
   for (const reply of clientRepliesOf(history)) {
     if (!isOpen(reply.operation)) continue;
     if (isDefiniteErrorReply(history, reply)) unrejected[reply.request]--;
-    else getOrCreate(results, reply.operation, () => []).push(reply);
+    else results.getOrInsertComputed(reply.operation, () => []).push(reply);
   }
   /** For each transaction with a recorded request: whether a node may have executed one. */
   const mayHaveRun = new Map<number, boolean>();
@@ -342,7 +342,7 @@ function mergeAttempts(calls: BankCall[]): BankCall[] {
   const ids = new Set<string>();
   if (calls.every((call) => call.is === 'read' || addIfAbsent(ids, call.tx))) return calls;
   const attempts = new Map<string, TransferCall[]>();
-  for (const call of calls) if (call.is !== 'read') getOrCreate(attempts, call.tx, () => []).push(call);
+  for (const call of calls) if (call.is !== 'read') attempts.getOrInsertComputed(call.tx, () => []).push(call);
   return calls.flatMap((call): BankCall[] => {
     const all = call.is === 'read' ? [] : attempts.get(call.tx)!;
     if (all.length < 2) return [call];

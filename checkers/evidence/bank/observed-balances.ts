@@ -1,6 +1,5 @@
 import type { History } from '../../../src/history/history.js';
 import { createSupersededReadTest } from '../../../src/history/superseded-reads.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { clientOperationsOf } from '../calls/operations.js';
@@ -98,7 +97,7 @@ export const replyOriginsOf = oncePerHistory((history): ((reply: ObservedReply) 
   for (const row of rowsOfKind(history, 'relay', 'deliver')) {
     const sent = ref[row];
     if (sent < 0 || processes[process[sent]].role !== 'node') continue;
-    if (getOrCreate(isEnvelope, type[sent], () => nestedMessages(sent).length > 0))
+    if (isEnvelope.getOrInsertComputed(type[sent], () => nestedMessages(sent).length > 0))
       envelopesByProcess[process[row]].push(row);
   }
   return ({ request, row: last }) => {

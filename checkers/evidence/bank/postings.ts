@@ -3,7 +3,7 @@ import type { TransitSpec } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { createFieldScanner, parseIntegerAt } from '../../../src/history/json/field-scanner.js';
 import { createNameInterner } from '../../../src/history/json/interner.js';
-import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
+import { addIfAbsent } from '../../../src/support/collections.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { rowsOfKind, txAt } from '../events/event-index.js';
 import { nodeAt } from '../events/incarnations.js';
@@ -69,7 +69,7 @@ function dropRepeatedAfterMove(history: History, all: readonly ReportedPosting[]
   return all.filter(({ row, node, process, tx, account, version, change, balance }) => {
     if (movesOf(account).length === 0) return true;
     const group = ofNode(node);
-    const first = getOrCreate(firstReports, `${tx} ${account} ${version} ${change} ${balance}`, () => ({
+    const first = firstReports.getOrInsertComputed(`${tx} ${account} ${version} ${change} ${balance}`, () => ({
       row,
       group,
       by: new Set(),

@@ -1,5 +1,4 @@
 import TinyQueue from 'tinyqueue';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { addExact, type ExactNumber } from '../../../src/support/exact-numbers.js';
 import type { Explanation } from '../../base/findings.js';
 import { type BankCall, limitsOf } from './calls.js';
@@ -51,7 +50,7 @@ export function sortByStamps(calls: readonly BankCall[]): { order: BankCall[] } 
 function createLayers(calls: readonly BankCall[]): Map<BankCall, Layer[]> | Explanation {
   const claims = new Map<Counter, { value: number; call: BankCall }[]>();
   for (const call of calls)
-    for (const [counter, value] of call.stamps) getOrCreate(claims, counter, () => []).push({ value, call });
+    for (const [counter, value] of call.stamps) claims.getOrInsertComputed(counter, () => []).push({ value, call });
   const layers = new Map(calls.map((call): [BankCall, Layer[]] => [call, []]));
   for (const [counter, all] of claims) {
     let layer: Layer | undefined;

@@ -1,5 +1,4 @@
 import type { History } from '../../../src/history/history.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { lastRestoresOf } from '../events/incarnations.js';
 import { ownershipTimelineOf } from '../replicas/ownership.js';
@@ -27,7 +26,7 @@ const firstActionsOf = oncePerHistory((history): ReadonlyMap<string, number> => 
   const { lastMoveOf } = ownershipTimelineOf(history);
   const rows = new Map<string, number>();
   for (const { tx, account, row } of accountActionsOf(history))
-    if (lastMoveOf(account) !== undefined) getOrCreate(rows, `${tx} ${account}`, () => row);
+    if (lastMoveOf(account) !== undefined) rows.getOrInsertComputed(`${tx} ${account}`, () => row);
   return rows;
 });
 

@@ -1,5 +1,4 @@
 import type { History } from '../../../src/history/history.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { sum } from '../../../src/support/numbers.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { type FinalDump, finalReadsOf } from '../replicas/final-reads.js';
@@ -23,7 +22,7 @@ export const transferOutcomesOf: (history: History) => ReadonlyMap<string, Trans
     for (const request of transferRequestsOf(history).values()) {
       if (request.applied !== undefined) outcomes.set(request.tx, 'done');
       else if (rejectedAt(request) !== undefined) outcomes.set(request.tx, 'never');
-      else getOrCreate(outcomes, request.tx, () => 'unknown');
+      else outcomes.getOrInsertComputed(request.tx, () => 'unknown');
     }
     return outcomes;
   },

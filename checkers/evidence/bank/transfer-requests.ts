@@ -2,7 +2,6 @@ import { formatAccount } from '../../../src/history/account-names.js';
 import { ERROR_CODES } from '../../../src/history/error-codes.js';
 import type { History } from '../../../src/history/history.js';
 import { ownFieldAt } from '../../../src/history/meaning.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import type { ExactNumber } from '../../../src/support/exact-numbers.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_INFO, ENDED_OK } from '../calls/operations.js';
@@ -119,9 +118,9 @@ export function findLateReplies(history: History): ReadonlyMap<number, ObservedR
     const { code, result } = history.body(row);
     const isAborted = history.header.spec.atomicCommit !== undefined && code === ERROR_CODES.abort.code;
     const isEnd = isDefiniteErrorReply(history, reply)
-      ? getOrCreate(rejected, operation, () => new Set()).add(request).size === requests
+      ? rejected.getOrInsertComputed(operation, () => new Set()).add(request).size === requests
       : result !== undefined;
-    if (isAborted || (isEnd && isExtra)) getOrCreate(late, operation, () => reply);
+    if (isAborted || (isEnd && isExtra)) late.getOrInsertComputed(operation, () => reply);
   }
   return late;
 }

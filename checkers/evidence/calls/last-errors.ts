@@ -1,5 +1,4 @@
 import type { History } from '../../../src/history/history.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { rowsOfKind } from '../events/event-index.js';
@@ -11,7 +10,7 @@ export const lastErrorsOf = oncePerHistory((history: History): ReadonlyMap<numbe
   const { invoke, end, ending } = clientOperationsOf(history);
   const error = history.typeOf('error');
   const sends = rowsOfKind(history, 'relay', 'send').filter((row) => error >= 0 && history.type[row] === error);
-  const byClient = groupByKey(sends, (row) => history.participants[history.to[row]]);
+  const byClient = Map.groupBy(sends, (row) => history.participants[history.to[row]]);
   const errors = new Map<number, Record<string, unknown>>();
   for (const [i, first] of invoke.entries()) {
     const rows = (ending[i] !== ENDED_OK && byClient.get(nodeAt(history, first))) || [];

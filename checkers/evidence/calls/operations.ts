@@ -2,7 +2,7 @@ import { awaitsService, GIVEN_CLIENT, harnessOf, probeClientOf } from '../../../
 import type { History } from '../../../src/history/history.js';
 import { createTextFieldReader } from '../../../src/history/json/text-field.js';
 import { inOwnWords } from '../../../src/history/meaning.js';
-import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
+import { addIfAbsent } from '../../../src/support/collections.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { rowsOfKind } from '../events/event-index.js';
 
@@ -107,7 +107,7 @@ export function listClientTurns(history: History): Map<string, ClientTurn[]> {
   const turns = new Map<string, ClientTurn[]>();
   for (const { name, what } of [...sent, ...marks].sort((a, b) => a.row - b.row)) {
     if (typeof name !== 'string') continue;
-    const own = getOrCreate(turns, name, () => []);
+    const own = turns.getOrInsertComputed(name, () => []);
     if (own.length === 0 || (what !== 'retry' && !own.at(-1)!.isCutShort))
       own.push({ attempts: [], isCutShort: false });
     const turn = own.at(-1)!;

@@ -1,5 +1,4 @@
 import type { History } from '../../../src/history/history.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 
 /** Message types that show that a node did something: it sent one of `sent` and received one of `received`. */
@@ -77,7 +76,7 @@ const actorsByAction: (history: History) => ReadonlyMap<string, ReadonlySet<stri
     isSeen[index] = 1;
     const { v, k } = kinds[kind[row]];
     const action = v === 'node' ? `report ${k}` : `${k} ${types[message]}`;
-    getOrCreate(actors, action, () => new Set<string>()).add(processes[process[row]].participant);
+    actors.getOrInsertComputed(action, () => new Set<string>()).add(processes[process[row]].participant);
   }
   return actors;
 });

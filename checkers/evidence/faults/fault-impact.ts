@@ -1,6 +1,5 @@
 import { findFaultKind, isFaultGenerator } from '../../../src/history/fault-kinds.js';
 import type { History } from '../../../src/history/history.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { rowsOfKind } from '../events/event-index.js';
 import { createTouchTest, type FaultInstance } from './fault-touch.js';
@@ -67,7 +66,7 @@ export const faultImpactOf = oncePerHistory((history: History) => {
     const isTouched = hasTouched(instance);
     const parents = number > planned.length ? generators.filter((one) => mayHaveGenerated(one, instance)) : [];
     for (const { fault } of parents.length > 0 ? parents : [instance]) {
-      const counts = getOrCreate(byFault, `${fault} ${kind}`, () => ({ fault, kind, fired: 0, touched: 0 }));
+      const counts = byFault.getOrInsertComputed(`${fault} ${kind}`, () => ({ fault, kind, fired: 0, touched: 0 }));
       counts.fired++;
       counts.touched += Number(isTouched);
     }

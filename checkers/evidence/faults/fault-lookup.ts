@@ -1,7 +1,6 @@
 import { findFaultKind, isFaultGenerator } from '../../../src/history/fault-kinds.js';
 import type { History } from '../../../src/history/history.js';
 import { traitsOf } from '../../../src/history/traits.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { rowsOfKind } from '../events/event-index.js';
@@ -19,7 +18,7 @@ export const directFaultLookupOf = oncePerHistory((history) => {
   const isClient = (name: unknown) => history.header.clients.includes(String(name));
   const isIndirect = ({ kind, options }: FaultInstance) =>
     isFaultGenerator(kind) || kind === 'skew' || [options.nodes].flat().every(isClient);
-  const indirect = [...groupByKey(faultInstancesOf(history), ({ fault }) => fault)].flatMap(([fault, instances]) =>
+  const indirect = [...Map.groupBy(faultInstancesOf(history), ({ fault }) => fault)].flatMap(([fault, instances]) =>
     instances.every(isIndirect) ? fault : [],
   );
   return createLookup(history, new Set([...listHarmlessFaults(history), ...indirect]));
@@ -93,7 +92,7 @@ function findLateArrivals(history: History, harmless: ReadonlySet<number>): Map<
 function listHarmlessFaults(history: History): Set<number> {
   const { spec, services = [] } = history.header;
   const planned = scenarioFaultsOf(history);
-  const results = groupByKey(faultImpactOf(history).faults, ({ fault }) => fault);
+  const results = Map.groupBy(faultImpactOf(history).faults, ({ fault }) => fault);
   const isHarmless = ({ fault, kind, fired, touched }: FaultExercise) => {
     if (fired === 0 || Number.parseFloat(String(planned[fault - 1].entry.delay)) === 0) return true;
     if (touched > 0) return (kind === 'delay' || kind === 'reorder') && wereAllMessagesPrompt(history);

@@ -2,7 +2,7 @@ import { conditionsOfFault, findFaultKind, isFaultGenerator } from '../../../src
 import type { Conditions } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { traitsOf } from '../../../src/history/traits.js';
-import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
+import { addIfAbsent } from '../../../src/support/collections.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { rowsOfKind } from '../events/event-index.js';
 import { nodeAt } from '../events/incarnations.js';
@@ -20,7 +20,7 @@ export function findFirstOccurrence(history: History, condition: keyof Condition
   const { conditions, scenario, spec } = history.header;
   if (!conditions[condition]) return Infinity;
   if (scenario === null) return 0;
-  return getOrCreate(occurrencesOf(history), condition, () => {
+  return occurrencesOf(history).getOrInsertComputed(condition, () => {
     const isInRelay = condition !== 'crashes' && traitsOf(spec).recordsPeerMessages;
     return (isInRelay ? FIND_IN_RELAY[condition](history) : findFault(history, condition)) ?? Infinity;
   });

@@ -1,7 +1,6 @@
 import { ASKED_MEMBER, type AskedMember } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
 import { traitsOf } from '../../../src/history/traits.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { rowsOfKind } from '../events/event-index.js';
 import { nodeAt } from '../events/incarnations.js';
@@ -41,7 +40,7 @@ function askedAt(history: History, reply: number): AskedMember {
 /** The member that served each operation, or UNKNOWN_MEMBER, by its invoke event and by the sends of its request and reply. */
 export const askedMembersOf = oncePerHistory((history): ReadonlyMap<number, string> => {
   const published = Array.from(rowsOfKind(history, 'run', 'member-reply'), (row) => history.body(row));
-  const byInbox = groupByKey(published, ({ inbox }) => inbox);
+  const byInbox = Map.groupBy(published, ({ inbox }) => inbox);
   function nameServer(reply: number): string {
     const asked = askedAt(history, reply);
     if (typeof asked !== 'object') return String(asked);

@@ -6,7 +6,6 @@ import {
   type MisspelledExport,
   type UnmatchedPattern,
 } from '../../../src/history/member-output.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import { collapseRepeats, joinWithAnd } from '../../../src/support/text/format-text.js';
 import { rowsOfKind } from '../events/event-index.js';
 
@@ -16,7 +15,7 @@ type Warning = { text: string; group: string };
 /** Returns warnings about patterns that never matched, event files that stayed empty, and misspelled exports of the adapter. */
 export function warnMemberOutputGaps(history: History): Warning[] {
   return listOutputReviews(history).flatMap(({ unmatched, emptyFiles, misspelledExports }) => {
-    const byVariable = groupByKey(listObjects(emptyFiles), ({ variable }) => variable);
+    const byVariable = Map.groupBy(listObjects(emptyFiles), ({ variable }) => variable);
     return [
       ...listObjects(unmatched).map(warnUnmatched),
       ...[...byVariable.values()].map(warnEmptyFiles),

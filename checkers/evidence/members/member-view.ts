@@ -1,7 +1,6 @@
 import type { Header } from '../../../src/history/header.js';
 import type { History, Kind, Process } from '../../../src/history/history.js';
 import { createMemberNamer, createMessageMatcher, MEMBER_MESSAGE_KINDS } from '../../../src/history/member-messages.js';
-import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { rowsOfKind } from '../events/event-index.js';
 import { type MemberEvent, memberEventsOf } from './member-events.js';
@@ -56,7 +55,7 @@ function pairCapturedMessages(events: readonly ReadableEvent[]): Map<number, num
   const paired = new Map<number, number>();
   for (const { row, body } of events.filter(({ isCaptured }) => isCaptured)) {
     const key = JSON.stringify([body.id, body.digest]);
-    if (body.kind === 'send') getOrCreate(sends, key, () => row);
+    if (body.kind === 'send') sends.getOrInsertComputed(key, () => row);
     else if (sends.has(key)) paired.set(row, sends.get(key)!);
   }
   return paired;
@@ -102,7 +101,7 @@ function createViewBuilder(base: History) {
 /** Makes the event the next one in the program order of its member. */
 function addOwnEvent(builder: ViewBuilder, { row, member, life }: MemberEvent, kind: Kind, body: Fields): void {
   const { columns, processes } = builder;
-  const incarnation = getOrCreate(builder.incarnations, `${member} ${life}`, () => ({
+  const incarnation = builder.incarnations.getOrInsertComputed(`${member} ${life}`, () => ({
     process: processes.push({ participant: member, life, role: 'node' }) - 1,
     ...{ events: 0, published: 0, delivered: 0 },
   }));
@@ -116,7 +115,10 @@ function addOwnEvent(builder: ViewBuilder, { row, member, life }: MemberEvent, k
   if (Number.isSafeInteger(body.clock)) columns.clock[row] = body.clock as number;
   if (!isDelivery && typeof body.tx === 'string') {
     const { tx } = body;
-    columns.tx[row] = getOrCreate(builder.txKeys, tx, () => builder.firstOwnTx + builder.ownTxNames.push(tx) - 1);
+    columns.tx[row] = builder.txKeys.getOrInsertComputed(
+      tx,
+      () => builder.firstOwnTx + builder.ownTxNames.push(tx) - 1,
+    );
   }
   const vclock = body.vclock === undefined ? undefined : normalizeVectorClock(builder, body.vclock);
   builder.bodies.set(row, vclock === undefined ? body : { ...body, vclock });
@@ -165,7 +167,7 @@ function addSend(builder: ViewBuilder, event: ReadableEvent): void {
   const name = String(type);
   const body = withTextFields({ type: name, ...fields }, Object.hasOwn(messages, name) ? messages[name].body : {});
   addOwnEvent(builder, event, { v: 'relay', k: 'send' }, body);
-  builder.columns.type[event.row] = getOrCreate(builder.typeIds, name, () => builder.types.push(name) - 1);
+  builder.columns.type[event.row] = builder.typeIds.getOrInsertComputed(name, () => builder.types.push(name) - 1);
   builder.columns.to[event.row] = builder.participants.indexOf(builder.nameOf(to) ?? '');
 }
 
@@ -189,7 +191,7 @@ function withTextFields(
 /** An incarnation ends when its member next goes down. Its last events may be recorded after that. */
 function endIncarnations({ base, incarnations, columns }: ViewBuilder, events: readonly MemberEvent[]): void {
   const rows = [...rowsOfKind(base, 'run', 'member-loss'), ...rowsOfKind(base, 'run', 'member-exit')];
-  const ends = groupByKey(
+  const ends = Map.groupBy(
     rows.sort((a, b) => a - b),
     (row) => base.body(row).member,
   );

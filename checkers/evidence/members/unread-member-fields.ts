@@ -1,7 +1,6 @@
 import type { SystemSpec } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { findIntendedField, MEMBER_MESSAGE_KINDS } from '../../../src/history/member-messages.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { joinWithAnd } from '../../../src/support/text/format-text.js';
 import type { MemberEvent } from './member-events.js';
 
@@ -29,7 +28,7 @@ export function warnUnreadMemberFields({ header: { spec } }: History, events: re
       const intended = findIntendedField(name, absent);
       const isCompared = MEMBER_MESSAGE_KINDS.includes(String(kind)) && compared.includes(name);
       if (intended === undefined && (isCompared || !event.isPrinted)) continue;
-      getOrCreate(unread, `"${name}" of "${kind}"`, () => (intended ? ` (did you mean "${intended}"?)` : ''));
+      unread.getOrInsertComputed(`"${name}" of "${kind}"`, () => (intended ? ` (did you mean "${intended}"?)` : ''));
     }
   }
   if (unread.size === 0) return [];

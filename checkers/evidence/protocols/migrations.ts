@@ -1,6 +1,5 @@
 import { formatAccount } from '../../../src/history/account-names.js';
 import type { History } from '../../../src/history/history.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { step } from '../../base/findings.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import type { ViolationStep } from '../../base/verdict.js';
@@ -86,7 +85,7 @@ export const observedMigrationsOf = oncePerHistory((history) => {
     const migration = migrations.get(event.tx);
     (migration?.events ?? unrequested).push(event);
     if (migration === undefined) continue;
-    if (event.kind === 'move') getOrCreate(migration.moves, event.account, () => event);
+    if (event.kind === 'move') migration.moves.getOrInsertComputed(event.account, () => event);
     if (event.kind === 'rollback') migration.rollback ??= event;
   }
   return { migrations, unrequested };
@@ -96,7 +95,7 @@ export const observedMigrationsOf = oncePerHistory((history) => {
 export const migrationsByAccountOf = oncePerHistory((history): ReadonlyMap<string, readonly ObservedMigration[]> => {
   const byAccount = new Map<string, ObservedMigration[]>();
   for (const migration of observedMigrationsOf(history).migrations.values())
-    for (const account of migration.accounts) getOrCreate(byAccount, account, () => []).push(migration);
+    for (const account of migration.accounts) byAccount.getOrInsertComputed(account, () => []).push(migration);
   return byAccount;
 });
 

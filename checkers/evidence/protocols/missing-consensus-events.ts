@@ -1,5 +1,4 @@
 import type { History } from '../../../src/history/history.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { accountActionsOf } from '../bank/postings.js';
 import { rowsOfKind, txAt } from '../events/event-index.js';
 import { isAlive, lastRestoresOf, nodeAt, runMilestonesOf } from '../events/incarnations.js';
@@ -22,7 +21,7 @@ export function* findExecutions(history: History): Iterable<EventOmission> {
     const { number, phase } = history.body(row);
     if (phase !== ordered || typeof number !== 'number') continue;
     txBySlot.set(`${ofNode(nodeAt(history, row))} ${number}`, txAt(history, row));
-    getOrCreate(slotsByProcess, history.process[row], () => new Set()).add(number);
+    slotsByProcess.getOrInsertComputed(history.process[row], () => new Set()).add(number);
   }
   const executed = new Set(txBySlot.values());
   for (const { action, tx, node, process, row } of accountActionsOf(history)) {
@@ -68,7 +67,7 @@ export function* findChosenExecutions(history: History): Iterable<EventOmission>
   if (messages === undefined || events === undefined) return;
   const restores = lastRestoresOf(history);
   const txIndexes = new Map<string, number>();
-  for (const { tx } of accountActionsOf(history)) getOrCreate(txIndexes, tx, () => txIndexes.size);
+  for (const { tx } of accountActionsOf(history)) txIndexes.getOrInsertComputed(tx, () => txIndexes.size);
   /** For each process that cannot have restored its state, and each transaction: the bits below. */
   const flagsByProcess: Uint8Array[] = [];
   const flagsOf = (process: number) => (flagsByProcess[process] ??= new Uint8Array(txIndexes.size));
@@ -116,8 +115,10 @@ function findMajorities(history: History): ReadonlyMap<string, number> {
     const node = nodeAt(history, row);
     for (const vote of Array.isArray(accepted) ? accepted : []) {
       const key = `${ofNode(node)} ${vote?.tx} ${vote?.phase !== ordered}`;
-      const { size } = getOrCreate(voters, JSON.stringify([key, vote?.number, ballot]), () => new Set()).add(node);
-      if (size > nodes[ofNode(node)]?.length / 2) getOrCreate(chosen, key, () => row);
+      const { size } = voters
+        .getOrInsertComputed(JSON.stringify([key, vote?.number, ballot]), () => new Set())
+        .add(node);
+      if (size > nodes[ofNode(node)]?.length / 2) chosen.getOrInsertComputed(key, () => row);
     }
   }
   return chosen;
@@ -135,7 +136,7 @@ export function* findOwnVotes(history: History): Iterable<EventOmission> {
   const indexSenders = (rows: Iterable<number>, field: string) => {
     const byNode = new Map<string, ReturnType<typeof createInstanceMap<number>>>();
     for (const row of rows) {
-      const firstRows = getOrCreate(byNode, nodeAt(history, row), createInstanceMap<number>);
+      const firstRows = byNode.getOrInsertComputed(nodeAt(history, row), createInstanceMap<number>);
       for (const [instance] of parseInstances(history.body(row)[field]) ?? [])
         firstRows.getOrCreate(instance, () => row);
     }

@@ -1,7 +1,6 @@
 import { formatAccount } from '../../../src/history/account-names.js';
 import type { History } from '../../../src/history/history.js';
 import { traitsOf } from '../../../src/history/traits.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { accountActionsOf, reportedPostingsOf } from '../bank/postings.js';
 import { maySkipChange } from '../bank/transfer-groups.js';
@@ -68,7 +67,7 @@ function* findPostings(history: History): Iterable<EventOmission> {
   );
   const { all, reporting } = reportedPostingsOf(history);
   const { movesOf } = ownershipTimelineOf(history);
-  const byNode = groupByKey(all, ({ node }) => node);
+  const byNode = Map.groupBy(all, ({ node }) => node);
   for (const node of history.header.nodes) {
     const own = byNode.get(node) ?? [];
     if (all.length === 0 || (own.length > 0 && !reporting.has(node))) continue;
@@ -103,9 +102,9 @@ function* findPostingsOfMovedAccounts(history: History): Iterable<EventOmission>
   if (post === undefined || moves.length === 0) return;
   const moved = reportedPostingsOf(history).all.filter(({ account }) => lastMoveOf(account) !== undefined);
   const dumps = new Map(finalReadsOf(history).dumps.map(({ node, accounts }) => [node, accounts]));
-  for (const postings of groupByKey(moved, ({ node, account }) => `${ofNode(node)} ${account}`).values()) {
+  for (const postings of Map.groupBy(moved, ({ node, account }) => `${ofNode(node)} ${account}`).values()) {
     const [{ node: first, account }] = postings;
-    const byNode = groupByKey(postings, ({ node }) => node);
+    const byNode = Map.groupBy(postings, ({ node }) => node);
     for (const node of nodes[ofNode(first)] ?? []) {
       const own = byNode.get(node) ?? [];
       const versions = new Set(own.map(({ version }) => version));
@@ -148,7 +147,7 @@ function* findHolds(history: History): Iterable<EventOmission> {
 function* findReleases(history: History): Iterable<EventOmission> {
   const { release } = history.header.spec.postings ?? {};
   if (release === undefined) return;
-  for (const actions of groupByKey(
+  for (const actions of Map.groupBy(
     accountActionsOf(history),
     ({ process, account }) => `${process} ${account}`,
   ).values())

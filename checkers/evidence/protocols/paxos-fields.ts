@@ -1,6 +1,5 @@
 /** Parses the Paxos fields of messages and local events. Nodes may send anything, so every field is validated. */
 
-import { getOrCreate } from '../../../src/support/collections.js';
 import { isJsonContainer } from '../../../src/support/exact-numbers.js';
 import { truncateText } from '../../../src/support/text/format-text.js';
 
@@ -40,7 +39,7 @@ export function isLowerBallot(one: ObservedBallot, other: ObservedBallot): boole
 /** Maps the instances of one log to values. It needs a fraction of the memory of a Map that is keyed by `key`. */
 export function createInstanceMap<Value>() {
   const byPhase = new Map<string, Value[]>();
-  const valuesOf = (phase: string) => getOrCreate(byPhase, phase || UNNAMED_PHASE, () => []);
+  const valuesOf = (phase: string) => byPhase.getOrInsertComputed(phase || UNNAMED_PHASE, () => []);
   return {
     get: ({ phase, number }: Pick<PaxosInstance, 'phase' | 'number'>): Value | undefined => valuesOf(phase)[number],
     getOrCreate: ({ phase, number }: PaxosInstance, create: () => Value): Value =>

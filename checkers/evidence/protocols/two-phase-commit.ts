@@ -1,6 +1,5 @@
 import { ERROR_CODES } from '../../../src/history/error-codes.js';
 import type { History } from '../../../src/history/history.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { step } from '../../base/findings.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import type { ViolationStep } from '../../base/verdict.js';
@@ -75,7 +74,7 @@ export const crossClusterTransactionsOf: (history: History) => ReadonlyMap<strin
     const { atomicCommit } = history.header.spec;
     if (atomicCommit === undefined) return all;
     const { ofNode } = ownershipTimelineOf(history);
-    const transactionOf = (tx: string) => getOrCreate(all, tx, () => ({ tx, clusters: [], actions: [] }));
+    const transactionOf = (tx: string) => all.getOrInsertComputed(tx, () => ({ tx, clusters: [], actions: [] }));
     for (const request of transferRequestsOf(history).values()) {
       const clusters = involvedGroupsOf(history, request).filter((group) => group >= 0);
       if (clusters.length > 1 && isPlacementKnown(history, request)) transactionOf(request.tx).clusters = clusters;

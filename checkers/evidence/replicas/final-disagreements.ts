@@ -4,7 +4,6 @@ import { inOwnWords, meaningOf } from '../../../src/history/meaning.js';
 import { inCheckWords } from '../../../src/history/meaning-view.js';
 import { toCheckFields } from '../../../src/history/rename.js';
 import { isSetValue, withSortedElements } from '../../../src/history/sets.js';
-import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { isOpenBank, isReadOfAll } from '../bank/calls.js';
 import { operationsReadBy } from '../calls/operation-fields.js';
@@ -56,11 +55,11 @@ export const finalDisagreementsOf = oncePerHistory((history) => {
   const addressedRequestOf = (i: number) => canonicalJson([args(i), serverOf(i)]);
   let rounds: ReadonlyMap<string, number[]> | undefined;
   const isUnchanged = (read: number) => {
-    rounds ??= groupByKey([...invoke.keys()].filter(isHarness), addressedRequestOf);
+    rounds ??= Map.groupBy([...invoke.keys()].filter(isHarness), addressedRequestOf);
     const earlier = rounds.get(addressedRequestOf(read))!.findLast((i) => i < read);
     return earlier !== undefined && ending[earlier] === ENDED_OK && haveSameResult(earlier, read);
   };
-  for (const reads of groupByKey(last, requestOf).values()) {
+  for (const reads of Map.groupBy(last, requestOf).values()) {
     const firstReplicaOf = (read: number) =>
       reads.find((i) => areReplicas(header, String(args(i).at), String(args(read).at)))!;
     const pairs = reads.map((read) => [firstReplicaOf(read), read]).filter(([first, read]) => first !== read);
@@ -91,7 +90,7 @@ const meaningsByKeyOf = oncePerHistory((view) => {
   const byKey = new Map<string, Set<string>>();
   for (let operation = 0; operation < count; operation++) {
     const { do: meaning, key = null } = args(operation);
-    getOrCreate(byKey, canonicalJson(key), () => new Set()).add(String(meaning));
+    byKey.getOrInsertComputed(canonicalJson(key), () => new Set()).add(String(meaning));
   }
   return byKey;
 });

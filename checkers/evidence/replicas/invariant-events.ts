@@ -2,7 +2,6 @@ import { INVARIANT_KINDS, NODE_KINDS } from '../../../src/history/event.js';
 import type { SystemSpec } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import { didYouMean } from '../../../src/support/text/did-you-mean.js';
 import { rowsOfKind } from '../events/event-index.js';
 import { countWipes, memberEventsOf } from '../members/member-events.js';
@@ -90,7 +89,7 @@ function findMisspelledConverges(history: History): Misspelling[] {
   return [...flags]
     .filter((field) => didYouMean(field, ['converges']))
     .map((field) => {
-      const byKey = groupByKey(
+      const byKey = Map.groupBy(
         claims.filter(({ body }) => body[field] === true),
         ({ body }) => canonicalJson([body.key]),
       );
@@ -108,7 +107,7 @@ function findMisspelledConverges(history: History): Misspelling[] {
 /** Finds each undeclared kind of event that resembles an invariant in both its spelling and its fields. */
 function findMisspelledKinds(history: History): Misspelling[] {
   const { spec } = history.header;
-  const ofMembers = groupByKey(memberEventsOf(history), ({ body }) => String(body?.kind));
+  const ofMembers = Map.groupBy(memberEventsOf(history), ({ body }) => String(body?.kind));
   const kinds = new Set([...history.kinds.flatMap(({ v, k }) => (v === 'node' ? k : [])), ...ofMembers.keys()]);
   return [...kinds].flatMap((k) => {
     const isDeclared = Object.hasOwn(spec.events, k);

@@ -1,7 +1,6 @@
 import { ERROR_CODES } from '../../../src/history/error-codes.js';
 import type { History } from '../../../src/history/history.js';
 import { createFieldScanner } from '../../../src/history/json/field-scanner.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { findLateReplies } from '../bank/transfer-requests.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../calls/operations.js';
@@ -40,7 +39,7 @@ export const migrationRequestsOf = oncePerHistory((history): ReadonlyMap<string,
     const { accounts, from, to } = args(operation);
     const tx = txAt(history, invoke[operation]);
     if (typeof tx !== 'string' || !Array.isArray(accounts)) continue;
-    const request = getOrCreate(requests, tx, () => ({
+    const request = requests.getOrInsertComputed(tx, () => ({
       tx,
       accounts: new Set(accounts.map(String)),
       from: String(from),

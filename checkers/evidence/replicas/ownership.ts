@@ -1,7 +1,7 @@
 import { type AccountHolders, holdersOf } from '../../../src/history/groups.js';
 import type { Header } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
-import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
+import { addIfAbsent } from '../../../src/support/collections.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { rowsOfKind, txAt } from '../events/event-index.js';
@@ -44,7 +44,7 @@ export const ownershipTimelineOf: (history: History) => OwnershipTimeline = once
   for (const move of [...reported, ...signs].sort((a, b) => a.row - b.row)) {
     const from = ofAccount(move.account);
     if (from === move.to && untrackedAccountsOf(history).has(move.account)) continue;
-    const known = getOrCreate(byAccount, move.account, () => ({ moves: [], rows: [] }));
+    const known = byAccount.getOrInsertComputed(move.account, () => ({ moves: [], rows: [] }));
     moves.push({ from, ...move });
     known.moves.push(moves.at(-1)!);
     known.rows.push(move.row);

@@ -7,7 +7,6 @@
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { clientOperationsOf, ENDED_OK } from '../calls/operations.js';
 import { finalReadsOf } from './final-reads.js';
@@ -24,7 +23,8 @@ export const unchangedStateOf = oncePerHistory((history: History): { reads: numb
   const firstResults = new Map<string, string>();
   for (const i of reads) {
     const text = canonicalJson(stateOf(i));
-    if (getOrCreate(firstResults, canonicalJson({ ...args(i), at: null }), () => text) !== text) return undefined;
+    if (firstResults.getOrInsertComputed(canonicalJson({ ...args(i), at: null }), () => text) !== text)
+      return undefined;
   }
   const isUpdate = (i: number) => !isHarness(i) && !names.has(args(i).do) && isUpdateIn(spec, args(i));
   const updates = answered.filter(isUpdate);

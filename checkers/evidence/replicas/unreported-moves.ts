@@ -1,6 +1,6 @@
 import { holdersOf } from '../../../src/history/groups.js';
 import type { History } from '../../../src/history/history.js';
-import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
+import { addIfAbsent } from '../../../src/support/collections.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { clientOperationsOf } from '../calls/operations.js';
 import { rowsOfKind, txAt } from '../events/event-index.js';
@@ -23,7 +23,7 @@ export const untrackedAccountsOf = oncePerHistory((history): ReadonlyMap<string,
   for (const request of requests.values()) {
     if (request.acknowledged === undefined && (request.rejected !== undefined || rolledBack.has(request.tx))) continue;
     if (!nodes[names.indexOf(request.from)]?.some((node) => silent.has(node))) continue;
-    for (const account of request.accounts) getOrCreate(untracked, account, () => []).push(request);
+    for (const account of request.accounts) untracked.getOrInsertComputed(account, () => []).push(request);
   }
   return untracked;
 });

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../src/support/collections.js';
 import { ACCESS, type StoreLog } from './log.js';
 import type { WriteIndex } from './write-index.js';
 
@@ -24,13 +23,12 @@ export function createTextSplitter(log: StoreLog, writes: WriteIndex) {
     piecesByKey = new Map();
     for (let one = 0; one < log.versions; one++) {
       if (writes.kindOf(one) < 0) continue;
-      const { byText, lengths } = getOrCreate(
-        piecesByKey,
+      const { byText, lengths } = piecesByKey.getOrInsertComputed(
         keyOf[one],
         (): Pieces => ({ byText: new Map(), lengths: new Set() }),
       );
       const text = log.textOf(one);
-      getOrCreate(byText, text, () => []).push(one);
+      byText.getOrInsertComputed(text, () => []).push(one);
       lengths.add(text.length);
     }
     return piecesByKey.get(key);

@@ -1,5 +1,4 @@
 import type { History } from '../../../src/history/history.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import {
   absExact,
   addExact,
@@ -114,7 +113,7 @@ function indexWritesByAccount(history: History, streams: string[]): Map<string, 
     const session = operations.session[i];
     const row = operations.invoke[i];
     for (const { account, change } of changesIn(history, operations.args(i))) {
-      const all = getOrCreate(byAccount, account, () => ({
+      const all = byAccount.getOrInsertComputed(account, () => ({
         stream: -1,
         sharedFrom: Infinity,
         session,
@@ -178,7 +177,7 @@ function createSubsetSolver() {
   return (amounts: readonly ExactNumber[], count: number, shortfall: ExactNumber): number[] | undefined => {
     budget -= count;
     if (budget < 0 || count > MAX_CHANGES || !isFiniteExact(shortfall)) return undefined;
-    const { unit, changes } = getOrCreate(inUnits, amounts, () => countInUnits(amounts.slice(0, MAX_CHANGES)));
+    const { unit, changes } = inUnits.getOrInsertComputed(amounts, () => countInUnits(amounts.slice(0, MAX_CHANGES)));
     const target = unit.count(shortfall);
     if (changes === undefined || unit.times(target) !== shortfall) return undefined;
     // Bounds on the sum of any subset of the changes from index k on.

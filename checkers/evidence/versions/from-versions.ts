@@ -1,5 +1,4 @@
 import type { History } from '../../../src/history/history.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { clientOperationsOf } from '../calls/operations.js';
 import type { ResultDecoder } from './steps.js';
 import { isSequenceNumber } from './write-set.js';
@@ -12,7 +11,7 @@ import { isSequenceNumber } from './write-set.js';
 export function createVersionDecoder(history: History, streams: string[]): ResultDecoder {
   const { result } = clientOperationsOf(history);
   const byAccount = new Map<unknown, number>();
-  const streamOf = (account: string) => getOrCreate(byAccount, account, () => streams.push(account) - 1);
+  const streamOf = (account: string) => byAccount.getOrInsertComputed(account, () => streams.push(account) - 1);
 
   return (writer) => {
     const response = result(writer.operation);

@@ -1,6 +1,5 @@
 import type { History } from '../../../src/history/history.js';
 import { traitsOf } from '../../../src/history/traits.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { DECLINED, operationEffectsOf } from '../calls/operation-effects.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../calls/operations.js';
@@ -69,7 +68,7 @@ function countOutcomes(history: History): Pick<MaelstromStatistics, 'operations'
   for (let i = 0; i < count; i++) {
     if (isHarness(i)) continue;
     const outcome = ending[i] === ENDED_OK ? 'ok' : ending[i] === ENDED_FAIL ? 'fail' : 'info';
-    for (const counts of [operations, getOrCreate(byName, String(args(i).do), noOutcomes)]) {
+    for (const counts of [operations, byName.getOrInsertComputed(String(args(i).do), noOutcomes)]) {
       counts.count++;
       counts[outcome]++;
     }

@@ -6,7 +6,6 @@ import {
   type WorkloadLog,
   type WorkloadOperation,
 } from '../../../src/history/workload-log.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import { recordedWorkloadLogOf } from './recorded.js';
 
 /** One set, counter or ID generator. Objects with different keys are independent. */
@@ -22,7 +21,7 @@ export interface WorkloadObject {
 export function workloadOf(history: History, kind: WorkloadKind): WorkloadObject[] | undefined {
   const log = importedWorkloadLogOf(history) ?? recordedWorkloadLogOf(history, kind);
   if (log === undefined || !fitsKind(log, kind)) return undefined;
-  return [...groupByKey(log.operations, ({ key }) => key)].map(([key, operations]) => ({
+  return [...Map.groupBy(log.operations, ({ key }) => key)].map(([key, operations]) => ({
     log,
     operations: operations.sort((a, b) => a.invoke - b.invoke),
     ofKey: Number.isNaN(key) ? '' : ` of key ${formatWorkloadValue(log, key)}`,

@@ -1,6 +1,5 @@
 import type { ValueToken } from '../../../src/history/transactions/tokens.js';
 import type { WorkloadOperation } from '../../../src/history/workload-log.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 
 /** What a history shows about one element of a set. */
@@ -23,7 +22,7 @@ export interface ElementIndex {
 /** Indexes every element that was added or read. Takes time linear in the total size of the reads. */
 export function indexElements(operations: readonly WorkloadOperation[], isPreloaded: boolean): ElementIndex {
   const byValue = new Map<ValueToken, SetElement>();
-  const elementOf = (value: ValueToken) => getOrCreate(byValue, value, (): SetElement => ({ value, adds: [] }));
+  const elementOf = (value: ValueToken) => byValue.getOrInsertComputed(value, (): SetElement => ({ value, adds: [] }));
   for (const add of operations) {
     if (add.f !== 'add') continue;
     if (add.outcome === 'fail') elementOf(add.value).failedAdd ??= add;

@@ -1,5 +1,4 @@
 import type { History } from '../../../src/history/history.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import { type Explanation, type FindingsBuilder, step } from '../../base/findings.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { formatTransferRequest, transferRequestsOf } from '../../evidence/bank/transfer-requests.js';
@@ -18,7 +17,7 @@ const TERMS = ['from', 'to', 'amount'];
 /** Client invocations by transaction. Excludes the harness's final outcome queries, which also name a transaction. */
 const invokesByTx = oncePerHistory((history) => {
   const { invoke, isHarness } = clientOperationsOf(history);
-  return groupByKey(
+  return Map.groupBy(
     invoke.filter((_, operation) => !isHarness(operation)),
     (row) => history.tx[row],
   );

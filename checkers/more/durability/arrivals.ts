@@ -1,6 +1,5 @@
 import type { ConsensusSpec } from '../../../src/history/consensus-spec.js';
 import type { History } from '../../../src/history/history.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { nodeAt } from '../../evidence/events/incarnations.js';
 import {
   type ObservedBallot,
@@ -28,7 +27,7 @@ export function createArrivals(history: History, { messages }: ConsensusSpec) {
     const node = nodeAt(history, row);
     const type = history.types[history.type[history.ref[row]]] ?? '';
     const body = history.body(history.ref[row]);
-    const receive = (topic: string) => void getOrCreate(arrivals, `${node} ${topic}`, () => row);
+    const receive = (topic: string) => void arrivals.getOrInsertComputed(`${node} ${topic}`, () => row);
     const ballot = parseBallot(body.ballot);
     if (ballot !== undefined) receive(`ballot ${ballot.key}`);
     else if (body.ballot !== undefined) receive('unreadable');
@@ -52,7 +51,7 @@ export function createArrivals(history: History, { messages }: ConsensusSpec) {
       }
     } else if (type === messages.checkpoint) {
       if (typeof body.executed !== 'number') return receive('unreadable');
-      getOrCreate(checkpoints, node, () => []).push({ executed: body.executed, row });
+      checkpoints.getOrInsertComputed(node, () => []).push({ executed: body.executed, row });
     }
   }
 

@@ -1,5 +1,4 @@
 import type { History } from '../../../src/history/history.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { incarnationEndKindsOf, nodeAt } from '../../evidence/events/incarnations.js';
 
 /**
@@ -82,12 +81,12 @@ export function observeDisks(history: History, counts: { writes: number }) {
   const ends = incarnationEndKindsOf(history);
   /** The disks whose incarnation has just been killed without a power loss. */
   const keepingCache = new Set<ObservedDisk>();
-  const diskOf = (node: string) => getOrCreate(disks, node, createDisk);
+  const diskOf = (node: string) => disks.getOrInsertComputed(node, createDisk);
 
   /** Returns the file that a disk event concerns. */
   function fileAt(row: number): ObservedFile {
     const { inode, file: path } = history.body(row);
-    const file = getOrCreate(diskOf(nodeAt(history, row)).files, inode, createFile);
+    const file = diskOf(nodeAt(history, row)).files.getOrInsertComputed(inode, createFile);
     if (typeof path === 'string') file.path = path;
     return file;
   }

@@ -1,5 +1,4 @@
 import { formatAccount } from '../../../src/history/account-names.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { type Explanation, type FindingsBuilder, step } from '../../base/findings.js';
 import { type ReportedPosting, reportedPostingsOf } from '../../evidence/bank/postings.js';
 import { hasMovedSince } from '../../evidence/bank/transfer-groups.js';
@@ -38,7 +37,7 @@ export function createRecoveryCheck(findings: FindingsBuilder, disks: ObservedDi
   /** For each node: the changes that precede a synced write, and those that it has read from disk. */
   const [beforeSync, recovered] = [0, 1].map(() => {
     const byNode = new Map<string, LatestChanges>();
-    return (node: string) => getOrCreate(byNode, node, (): LatestChanges => new Map());
+    return (node: string) => byNode.getOrInsertComputed(node, (): LatestChanges => new Map());
   });
   for (const posting of reportedPostingsOf(history).all) posted[posting.process].push(posting);
   const recoveries = history.processes.map(({ life }): Recovery | undefined => (life > 1 ? {} : undefined));

@@ -1,6 +1,6 @@
 import { formatAccount } from '../../../src/history/account-names.js';
 import type { History } from '../../../src/history/history.js';
-import { addIfAbsent, appendCompact, getOrCreate, groupByKey } from '../../../src/support/collections.js';
+import { addIfAbsent, appendCompact } from '../../../src/support/collections.js';
 import { pluralize } from '../../../src/support/text/pluralize.js';
 import { type Checker, type Findings, livenessRules, safetyRules } from '../../base/checker.js';
 import { createFindings, type FindingsBuilder, step, unsupportedFindings, withCause } from '../../base/findings.js';
@@ -128,7 +128,7 @@ function readApplied(findings: FindingsBuilder): AppliedByNode {
   for (const posting of reportedPostingsOf(history).all) {
     const { node, tx, account, change, row, process } = posting;
     const request = requests.get(tx);
-    const known = getOrCreate(appliedByNode.get(node)!, tx, () => ({ row, process, parts: [posting] }));
+    const known = appliedByNode.get(node)!.getOrInsertComputed(tx, () => ({ row, process, parts: [posting] }));
     known.process = process;
     const position = known.parts.findIndex((part) => part.account === account);
     const before = position < 0 ? posting : known.parts[position];
@@ -168,7 +168,7 @@ function checkAppliedByOneOwner({ history, reportedKeys, lazyViolation }: Findin
   for (const posting of moves.length === 0 ? [] : reportedPostingsOf(history).all) {
     const { tx, account, group, version } = posting;
     if (lastMoveOf(account) === undefined) continue;
-    const first = getOrCreate(firsts, `${tx} ${account}`, () => posting);
+    const first = firsts.getOrInsertComputed(`${tx} ${account}`, () => posting);
     if (first.group === group || first.version === version || !addIfAbsent(reportedKeys, `twice ${tx}`)) continue;
     lazyViolation('twice', () => [
       `${formatTransfer(history, tx)} was applied to account ${formatAccount(history, account)} twice: by ${names[first.group]}, and again by ${names[group]} after the account had moved.`,
@@ -217,7 +217,7 @@ function describeMismatch(
 function checkWriteIds({ history, reportedKeys, lazyViolation }: FindingsBuilder): void {
   const known = new Map<string, { value: string; row: number }>();
   const bind = (key: string, value: string, row: number) => {
-    const before = getOrCreate(known, key, () => ({ value, row }));
+    const before = known.getOrInsertComputed(key, () => ({ value, row }));
     if (before.value === value || !addIfAbsent(reportedKeys, `identity ${key}`)) return;
     lazyViolation('identity', () => [
       `${key} is identified as both ${before.value} and ${value}. Write ids and transactions must map one to one.`,
@@ -307,7 +307,7 @@ function checkDefiniteErrors({ history, lazyViolation }: FindingsBuilder, applie
   const rejected = new Set(errors.map(({ request }) => history.tx[request]));
   const isRequest = (row: number) =>
     history.tx[row] >= 0 && rejected.has(history.tx[row]) && history.processes[history.process[row]].role === 'client';
-  for (const [key, requests] of groupByKey(
+  for (const [key, requests] of Map.groupBy(
     rowsOfKind(history, 'relay', 'send').filter(isRequest),
     (row) => history.tx[row],
   )) {

@@ -1,5 +1,5 @@
 import type { History } from '../../../src/history/history.js';
-import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
+import { addIfAbsent } from '../../../src/support/collections.js';
 import { type FindingsBuilder, step } from '../../base/findings.js';
 import type { ViolationStep } from '../../base/verdict.js';
 import { type ReportedPosting, reportedPostingsOf } from '../../evidence/bank/postings.js';
@@ -27,7 +27,7 @@ export function checkOutcomeReplies(
   for (const reply of finalReadsOf(history).outcomes) {
     const { tx, node, outcome, row } = reply;
     if (outcome === 'unknown' || migrationRequestsOf(history).has(tx)) continue;
-    const other = getOrCreate(first, tx, () => reply);
+    const other = first.getOrInsertComputed(tx, () => reply);
     const disagreement: Contradiction | undefined =
       other.outcome === outcome
         ? undefined

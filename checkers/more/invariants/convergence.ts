@@ -1,7 +1,6 @@
 import type { Header } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
-import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
 import { type FindingsBuilder, failingStep, step } from '../../base/findings.js';
 import { formatWait } from '../../diagnosis/gave-up.js';
 import { rowsOfKind } from '../../evidence/events/event-index.js';
@@ -27,7 +26,7 @@ export type ConvergingValues = Map<string, Map<string, Claim>>;
 export function addConvergingValue(values: ConvergingValues, claim: Claim): void {
   const { key, value, converges } = claim.body;
   if (converges !== true || !isOrdered(value)) return;
-  const byNode = getOrCreate(values, canonicalJson(key), () => new Map<string, Claim>());
+  const byNode = values.getOrInsertComputed(canonicalJson(key), () => new Map<string, Claim>());
   // The last events of a crashed process may be recorded after the first ones of its successor.
   if (claim.life >= (byNode.get(claim.node)?.life ?? 0)) byNode.set(claim.node, claim);
 }
@@ -107,7 +106,7 @@ export function warnSilentReplicas(history: History): { text: string; group: str
   });
   const reports = [...increases, ...invariantClaimsOf(history, 'agree')].sort((a, b) => a.row - b.row);
   if (reports.length === 0) return [];
-  const byNode = groupByKey(reports, ({ node }) => node);
+  const byNode = Map.groupBy(reports, ({ node }) => node);
   const subjectOf = ({ body }: Claim) => `${body.kind} ${nameOfInvariantKey(body.key)}`;
   const end = history.time[history.length - 1];
   return [...byNode].flatMap(([node, own]) => {

@@ -1,6 +1,5 @@
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { findingIdOf, type NamedRule } from '../../base/finding-id.js';
 import { truncateMessage } from '../../base/findings.js';
 import { invariantClaimsOf, isName } from '../../evidence/replicas/invariant-events.js';
@@ -43,10 +42,10 @@ export function createNameLimiter(): (finding: NamedRule) => NamedRule {
   const patternsByRule = new Map<string, Map<string, Set<string>>>();
   return ({ rule, name }) => {
     if (name === undefined) return { rule };
-    const patterns = getOrCreate(patternsByRule, rule, () => new Map<string, Set<string>>());
+    const patterns = patternsByRule.getOrInsertComputed(rule, () => new Map<string, Set<string>>());
     const pattern = maskNumbers(name).replace(/([/:]).*/s, '$1*');
     if (patterns.size === MAX_PATTERNS_PER_RULE && !patterns.has(pattern)) return { rule, name: '*' };
-    const similar = getOrCreate(patterns, pattern, () => new Set<string>());
+    const similar = patterns.getOrInsertComputed(pattern, () => new Set<string>());
     if (similar.size < MAX_SIMILAR_NAMES) similar.add(name);
     return { rule, name: similar.has(name) ? name : pattern };
   };

@@ -1,6 +1,6 @@
 import type { History } from '../../../src/history/history.js';
 import { createMemberNamer } from '../../../src/history/member-messages.js';
-import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
+import { addIfAbsent } from '../../../src/support/collections.js';
 import { type FindingsBuilder, step } from '../../base/findings.js';
 import { rowsOfKind } from '../../evidence/events/event-index.js';
 import { memberEvidenceOf } from '../../evidence/members/member-order.js';
@@ -21,7 +21,10 @@ export function createMemberExemptions(history: History, mayShareTick: boolean):
     if (!events.has(row)) return true;
     if (type[row] < 0 || !mayShareTick) return false;
     if (Number.isNaN(clock[row])) return false;
-    const receivers = getOrCreate(receiversByTick, `${process[row]} ${type[row]} ${clock[row]}`, () => new Set());
+    const receivers = receiversByTick.getOrInsertComputed(
+      `${process[row]} ${type[row]} ${clock[row]}`,
+      () => new Set(),
+    );
     return addIfAbsent(receivers, to[row]) && receivers.size > 1;
   };
 }

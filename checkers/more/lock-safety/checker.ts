@@ -1,6 +1,6 @@
 import { formatAccount } from '../../../src/history/account-names.js';
 import type { History } from '../../../src/history/history.js';
-import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
+import { addIfAbsent } from '../../../src/support/collections.js';
 import { type Checker, type Findings, livenessRules, safetyRules } from '../../base/checker.js';
 import { createFindings, type FindingsBuilder, step, unsupportedFindings, withCause } from '../../base/findings.js';
 import { explainLaggingReplica } from '../../diagnosis/lagging-replica.js';
@@ -55,7 +55,10 @@ function check(history: History): Findings {
   const locking = new Set<string>();
   for (const { tx } of holds) locking.add(tx);
   for (const holding of accountActionsOf(history)) {
-    const locks = getOrCreate(locksByProcess, holding.process, () => ({ owners: new Map(), released: new Map() }));
+    const locks = locksByProcess.getOrInsertComputed(holding.process, () => ({
+      owners: new Map(),
+      released: new Map(),
+    }));
     checkLockEvent(findings, locks, holding, locking);
   }
   const held = holds.length;
@@ -108,7 +111,7 @@ function checkLockEvent(
   }
   if (action !== 'hold') {
     owners.delete(account);
-    if (locking.has(tx)) getOrCreate(released, tx, () => holding);
+    if (locking.has(tx)) released.getOrInsertComputed(tx, () => holding);
     return;
   }
   owners.set(account, holding);

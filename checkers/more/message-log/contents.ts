@@ -1,5 +1,5 @@
 import type { ValueToken } from '../../../src/history/transactions/tokens.js';
-import { addIfAbsent, getOrCreate, groupByKey } from '../../../src/support/collections.js';
+import { addIfAbsent } from '../../../src/support/collections.js';
 import type { FindingsBuilder } from '../../base/findings.js';
 import {
   firstEntryFrom,
@@ -20,7 +20,7 @@ export function checkLogContents(
 ): void {
   const { tokens } = operations;
   const idOf = ({ key, message }: { key: string; message: ValueToken }) => `${message} ${key}`;
-  const sendsByMessage = groupByKey(operations.sends, idOf);
+  const sendsByMessage = Map.groupBy(operations.sends, idOf);
   /** For each message: the first observation of each of its offsets. */
   const places = new Map<string, Map<LogOffset, Observation>>();
 
@@ -36,7 +36,7 @@ export function checkLogContents(
         observationStep(tokens, observation),
       ]);
 
-    const offsets = getOrCreate(places, id, () => new Map<LogOffset, Observation>());
+    const offsets = places.getOrInsertComputed(id, () => new Map<LogOffset, Observation>());
     if (offsets.has(offset)) continue;
     offsets.set(offset, observation);
     const first = firstEntryFrom(logs.get(key), offset)!;

@@ -1,6 +1,6 @@
 import { harnessOf } from '../../../src/history/event.js';
 import type { Header } from '../../../src/history/header.js';
-import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
+import { addIfAbsent } from '../../../src/support/collections.js';
 import { sum } from '../../../src/support/numbers.js';
 import { pluralize } from '../../../src/support/text/pluralize.js';
 import type { FindingsBuilder } from '../../base/findings.js';
@@ -84,7 +84,7 @@ function findUnreadNode(
   const reached = new Map<string | undefined, Map<string, LogOffset>>();
   for (const { client, node, entries } of polls) {
     if (client !== harness) continue;
-    const ofNode = getOrCreate(reached, node, () => new Map<string, LogOffset>());
+    const ofNode = reached.getOrInsertComputed(node, () => new Map<string, LogOffset>());
     for (const [key, pairs] of entries) ofNode.set(key, maxLogOffset(pairs.at(-1)![0], ofNode.get(key)));
   }
   for (const node of header.nodes) {

@@ -1,5 +1,4 @@
 import { formatToken, type TokenTable, type ValueToken } from '../../../src/history/transactions/tokens.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { step } from '../../base/findings.js';
 import type { ViolationStep } from '../../base/verdict.js';
 import type { LogCall, LogOffset, LogOperations } from './operations.js';
@@ -35,8 +34,8 @@ export function collectLogs(operations: LogOperations): Map<string, ObservedLog>
   const knownOffsets = new Map<string, Set<LogOffset>>();
   for (const observation of observationsOf(operations)) {
     const { key, offset, by } = observation;
-    const log = getOrCreate(logs, key, () => ({ entries: [], polledOffsets: new Set<LogOffset>() }));
-    const known = getOrCreate(knownOffsets, key, () => new Set<LogOffset>());
+    const log = logs.getOrInsertComputed(key, () => ({ entries: [], polledOffsets: new Set<LogOffset>() }));
+    const known = knownOffsets.getOrInsertComputed(key, () => new Set<LogOffset>());
     if (!known.has(offset)) log.entries.push(observation);
     known.add(offset);
     if (by === 'poll') log.polledOffsets.add(offset);

@@ -1,4 +1,4 @@
-import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
+import { addIfAbsent } from '../../../src/support/collections.js';
 import type { FindingsBuilder } from '../../base/findings.js';
 import { logCallStep } from './logs.js';
 import type { LogCommit, LogOffset, LogOperations } from './operations.js';
@@ -10,7 +10,7 @@ import type { LogCommit, LogOffset, LogOperations } from './operations.js';
 export function checkLostCommits({ commits, listings }: LogOperations, findings: FindingsBuilder): void {
   const commitsByKey = new Map<string, LogCommit[]>();
   for (const commit of commits)
-    for (const key of commit.offsets.keys()) getOrCreate(commitsByKey, key, (): LogCommit[] => []).push(commit);
+    for (const key of commit.offsets.keys()) commitsByKey.getOrInsertComputed(key, (): LogCommit[] => []).push(commit);
   let isExercised = false;
   for (const listing of listings) {
     for (const key of listing.keys) {

@@ -2,7 +2,6 @@ import { isUnavailableCode } from '../../../src/history/error-codes.js';
 import { TIMED_OUT } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
 import { traitsOf } from '../../../src/history/traits.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import type { FindingsBuilder } from '../../base/findings.js';
 import { formatWait } from '../../diagnosis/gave-up.js';
 import { MIN_RECOVERY_ATTEMPTS } from '../../evidence/availability/thresholds.js';
@@ -65,7 +64,7 @@ export function checkSilentMembers({ history, unjudged }: FindingsBuilder, error
   const bodies = lastErrorsOf(history);
   const { lastEnd } = faultImpactOf(history);
   const undisturbed = [...invoke.keys()].filter((i) => invoke[i] > lastEnd && end[i] >= 0);
-  for (const [member, operations] of groupByKey(undisturbed, (i) => addressedNodeOf(history, invoke[i]))) {
+  for (const [member, operations] of Map.groupBy(undisturbed, (i) => addressedNodeOf(history, invoke[i]))) {
     const timeouts = operations.slice(operations.findLastIndex((i) => bodies.get(i)?.[TIMED_OUT] !== true) + 1);
     // With a long timeout, the final reads have no time for a second attempt.
     if (timeouts.length < MIN_RECOVERY_ATTEMPTS && !timeouts.some(isHarness)) continue;

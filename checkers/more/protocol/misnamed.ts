@@ -5,7 +5,6 @@ import { MEMBER_FIELDS } from '../../../src/history/member-fields.js';
 import { isFieldMap, readFieldPath } from '../../../src/history/rename.js';
 import { listSectionNames } from '../../../src/history/section-names.js';
 import { traitsOf } from '../../../src/history/traits.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { didYouMean } from '../../../src/support/text/did-you-mean.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { rowsOfKind } from '../../evidence/events/event-index.js';
@@ -44,7 +43,7 @@ export function explainMisnamedField(history: History, row: number, schema: Fiel
   if (!isUserDefined(spec)) return undefined;
   const { v, k } = history.kinds[history.kind[row]];
   const [noun, name] = v === 'node' ? ['event', k] : ['message', history.types[history.type[row]]];
-  return getOrCreate(explanationsOf(history), `${noun} ${name}`, () => {
+  return explanationsOf(history).getOrInsertComputed(`${noun} ${name}`, () => {
     const rows = rowsOfKind(history, v, k).filter((other) => v === 'node' || history.type[other] === history.type[row]);
     const isReply = v !== 'node' && spec.messages[name]?.answers !== undefined;
     for (const { path, owner, key } of isReply ? listReplyFields(history, rows) : listSectionFields(spec, noun, name)) {
@@ -119,7 +118,7 @@ export function explainMisnamedReply(history: History, row: number): string | un
   const operation = meanings.find(([, meaning]) => meaning.request === request)?.[0] ?? request;
   const place = spec.definedAt![`operations.${operation}`];
   if (place === undefined || !traitsOf(spec).hasOwnOperations) return undefined;
-  return getOrCreate(explanationsOf(history), `reply ${request}`, () => {
+  return explanationsOf(history).getOrInsertComputed(`reply ${request}`, () => {
     const error = history.typeOf('error');
     const isReply = (one: number) =>
       ref[one] >= 0 && type[ref[one]] === type[ref[row]] && processes[process[ref[one]]]?.role === 'client';

@@ -1,5 +1,4 @@
 import { findLateSeen } from '../../../src/history/late-seen.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { step } from '../../base/findings.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { nodeAt } from '../../evidence/events/incarnations.js';
@@ -52,7 +51,7 @@ export function checkOrderHeaders(state: ProtocolState, row: number, node: strin
   const lost = claimed < 0 ? 0 : claimed - history.seq[row] - ahead[process];
   if (lost === 0) return;
   const why = `a publication of ${node} was lost before event ${row}`;
-  if (lost > 0) getOrCreate(state.defects, 'lost', () => ({ why, ...allEvidenceOf(state) }));
+  if (lost > 0) state.defects.getOrInsertComputed('lost', () => ({ why, ...allEvidenceOf(state) }));
   const cause =
     lost > 0
       ? `${lost === 1 ? 'One publication was' : `${lost} publications were`} lost.`

@@ -1,6 +1,5 @@
 import { harnessOf, NODE_KINDS } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { createFindings, extendFindings } from '../../base/findings.js';
 import { rowsOfKind } from '../../evidence/events/event-index.js';
 import { nodeAt } from '../../evidence/events/incarnations.js';
@@ -58,11 +57,13 @@ export function noteDefect(
   what: string,
   affected: () => Omit<EvidenceDefect, 'why'>,
 ): void {
-  getOrCreate(defects, what, () => ({
-    why: `${nodeAt(history, row)} published ${what} (event ${row})`,
-    rows: [],
-    ...affected(),
-  })).rows!.push(row);
+  defects
+    .getOrInsertComputed(what, () => ({
+      why: `${nodeAt(history, row)} published ${what} (event ${row})`,
+      rows: [],
+      ...affected(),
+    }))
+    .rows!.push(row);
 }
 
 /** Records a publication that the system file describes wrongly. No check can read it, but its node is not to blame. */
@@ -74,7 +75,7 @@ export function noteFileMistake(
   affected: Omit<EvidenceDefect, 'why'>,
 ): void {
   if (!state.defects.has(why)) state.unjudged(rule, 'bad-evidence', why);
-  getOrCreate(state.defects, why, () => ({ why, rows: [], ...affected })).rows!.push(row);
+  state.defects.getOrInsertComputed(why, () => ({ why, rows: [], ...affected })).rows!.push(row);
 }
 
 /** The types that an unreadable message could stand for: all that its sender may send to its recipient. */

@@ -1,6 +1,5 @@
 import type { RecencySpec } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { type Checker, type Findings, safetyRules } from '../../base/checker.js';
 import { createFindings, type FindingsBuilder, step, unsupportedFindings, withCause } from '../../base/findings.js';
 import { checkBankFreshness } from '../../engines/bank/freshness.js';
@@ -52,7 +51,7 @@ function check(history: History): Findings {
   // Visit reads in invocation order. Before each one, record all results that completed earlier.
   for (const read of log.steps.toSorted((a, b) => a.operation - b.operation)) {
     for (; end[log.steps[next].operation] < invoke[read.operation]; next++) {
-      const own = getOrCreate(bySession, log.steps[next].session, () => new Map());
+      const own = bySession.getOrInsertComputed(log.steps[next].session, () => new Map());
       for (const known of [global, own]) recordVersions(known, log.steps[next]);
     }
     const { state } = read;

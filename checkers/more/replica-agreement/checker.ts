@@ -1,7 +1,6 @@
 import { formatAccount } from '../../../src/history/account-names.js';
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
-import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
 import { pluralize } from '../../../src/support/text/pluralize.js';
 import { type Checker, type Findings, livenessRules, safetyRules } from '../../base/checker.js';
 import { createFindings, type FindingsBuilder, step, unsupportedFindings } from '../../base/findings.js';
@@ -91,7 +90,7 @@ function check(history: History): Findings {
   const counts = isLedger ? ledgers : { comparisons: nodes * writes, writes, nodes };
   // The dumps of a run that did not settle are not compared.
   const compared = hasEndedUnsettled(history) ? [] : completeDumps;
-  for (const replicas of groupByKey(compared, ({ node }) => ownershipTimelineOf(history).ofNode(node)).values())
+  for (const replicas of Map.groupBy(compared, ({ node }) => ownershipTimelineOf(history).ofNode(node)).values())
     if (replicas.length > 1) counts.comparisons += replicas[0].accounts.size;
   if (ownershipTimelineOf(history).nodes.every((nodes) => nodes.length === 1))
     findings.unjudged(Object.keys(replicaAgreement.rules), 'vacuous', 'no two nodes store the same accounts');
@@ -163,9 +162,9 @@ function checkMissingEntries(
   const heights = new Map<string, number>();
   for (const entry of entries) {
     const name = entry.by === '' ? entry.seq : postingKeyOf(entry);
-    getOrCreate(all, name, () => entry);
+    all.getOrInsertComputed(name, () => entry);
     if (entry.by === '') heights.set(entry.node, entry.seq);
-    else getOrCreate(byNode, entry.node, () => new Set()).add(name);
+    else byNode.getOrInsertComputed(entry.node, () => new Set()).add(name);
   }
   const missing = new Set<string>();
   let nodes = 0;
@@ -259,7 +258,7 @@ function checkFinalBalances(
     findings.unjudged('final-balances', 'unsupported', `${unread.join(', ')} did not return complete final balances`);
   const firsts = new Map<number, FinalDump>();
   for (const dump of completeDumps.filter(({ node }) => !excluded.has(node))) {
-    const first = getOrCreate(firsts, ownershipTimelineOf(history).ofNode(dump.node), () => dump);
+    const first = firsts.getOrInsertComputed(ownershipTimelineOf(history).ofNode(dump.node), () => dump);
     const difference = [...new Set([...first.accounts.keys(), ...dump.accounts.keys()])].find(
       (account) => first.accounts.get(account)?.balance !== dump.accounts.get(account)?.balance,
     );
@@ -281,7 +280,7 @@ function requireEachReplica({ history, unjudged }: FindingsBuilder, rule: 'final
   const { invoke, ending, args } = clientOperationsOf(history);
   const live = liveNodesOf(history);
   const reads = finalReadsOf(history).operations.filter((i) => ending[i] === ENDED_OK);
-  for (const same of groupByKey(reads, (i) => canonicalJson({ ...args(i), at: null })).values()) {
+  for (const same of Map.groupBy(reads, (i) => canonicalJson({ ...args(i), at: null })).values()) {
     const servers = new Set(same.map((i) => askedNodeOf(history, invoke[i])));
     const diverted = same.filter((i) => findBrokerChoice(history, invoke[i]) !== undefined);
     const unread = live.filter((node) => !servers.has(node) && diverted.some((i) => args(i).at === node));
@@ -344,7 +343,7 @@ function checkBankConvergence(history: History): Findings {
     );
   const firstReads = new Map<string | undefined, ReadCall>();
   for (const read of finalReads) {
-    const first = getOrCreate(firstReads, read.isFull ? undefined : read.balances[0][0], () => read);
+    const first = firstReads.getOrInsertComputed(read.isFull ? undefined : read.balances[0][0], () => read);
     const expected = new Map(first.balances);
     const [account, balance] = read.balances.find(([name, value]) => expected.get(name) !== value) ?? [];
     if (account === undefined) continue;
@@ -372,6 +371,8 @@ function checkBankConvergence(history: History): Findings {
 function findChangedNode(reads: readonly ReadCall[], account: string): string | undefined {
   const firstBalances = new Map<string, unknown>();
   return reads.find(({ node, balances }) =>
-    balances.some(([name, balance]) => name === account && getOrCreate(firstBalances, node, () => balance) !== balance),
+    balances.some(
+      ([name, balance]) => name === account && firstBalances.getOrInsertComputed(node, () => balance) !== balance,
+    ),
   )?.node;
 }

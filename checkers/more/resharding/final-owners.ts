@@ -1,6 +1,6 @@
 import { formatAccount } from '../../../src/history/account-names.js';
 import type { History } from '../../../src/history/history.js';
-import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
+import { addIfAbsent } from '../../../src/support/collections.js';
 import { type FindingsBuilder, step } from '../../base/findings.js';
 import type { ViolationStep } from '../../base/verdict.js';
 import { runMilestonesOf } from '../../evidence/events/incarnations.js';
@@ -196,7 +196,7 @@ function checkUntrackedOwner(
         `several migrations of account ${formatAccount(history, account)} have no known outcome`,
       );
     else if (only !== undefined && owners[0] !== owners[1])
-      getOrCreate(effects, only, () => new Map()).set(listing.group === owners[1], { ...listing, account });
+      effects.getOrInsertComputed(only, () => new Map()).set(listing.group === owners[1], { ...listing, account });
     return;
   }
   if (reportKeptCopy(findings, account, listing, 'ghost')) return;

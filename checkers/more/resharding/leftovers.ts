@@ -1,5 +1,4 @@
 import { formatAccount } from '../../../src/history/account-names.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import { type FindingsBuilder, step, withCause } from '../../base/findings.js';
 import { explainStuckTransaction } from '../../diagnosis/stuck-transaction.js';
 import { formatIncarnation, isAlive, lastRestoresOf, runMilestonesOf } from '../../evidence/events/incarnations.js';
@@ -29,7 +28,7 @@ export function checkLeftovers(findings: FindingsBuilder): void {
   const restores = lastRestoresOf(history);
   for (const migration of observedMigrationsOf(history).migrations.values()) {
     const ended = new Set(migration.events.filter(isEnd).map(({ group }) => group));
-    const openSteps = Array.from(groupByKey(migration.events, ({ process }) => process).values(), findOpenStep);
+    const openSteps = Array.from(Map.groupBy(migration.events, ({ process }) => process).values(), findOpenStep);
     const open = openSteps.find(
       (event) =>
         event !== undefined &&

@@ -1,6 +1,5 @@
 import { formatAccount } from '../../../src/history/account-names.js';
 import type { History } from '../../../src/history/history.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 import { type FindingsBuilder, step } from '../../base/findings.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
@@ -36,7 +35,7 @@ export function checkMovedState(findings: FindingsBuilder, migration: ObservedMi
   if (reportedKeys.has(`frozen ${migration.tx}`)) return;
   const hasState = ({ kind, version, balance }: MigrationEvent) =>
     kind !== 'rollback' && !Number.isNaN(version + balance);
-  const reports = groupByKey(migration.events.filter(hasState), ({ account }) => account);
+  const reports = Map.groupBy(migration.events.filter(hasState), ({ account }) => account);
   for (const account of migration.accounts) {
     const events = reports.get(account) ?? [];
     const move = migration.moves.get(account);

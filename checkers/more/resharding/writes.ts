@@ -1,6 +1,6 @@
 import { formatAccount } from '../../../src/history/account-names.js';
 import type { History } from '../../../src/history/history.js';
-import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
+import { addIfAbsent } from '../../../src/support/collections.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 import { type FindingsBuilder, step } from '../../base/findings.js';
 import type { ViolationStep } from '../../base/verdict.js';
@@ -110,7 +110,7 @@ export function checkFrozenAccounts(findings: FindingsBuilder, migration: Observ
   const { tx, from, source, events, moves } = migration;
   const freezes = new Map<string, MigrationEvent>();
   for (const event of events)
-    if (event.kind === 'freeze' && event.group === source) getOrCreate(freezes, event.account, () => event);
+    if (event.kind === 'freeze' && event.group === source) freezes.getOrInsertComputed(event.account, () => event);
   if (freezes.size === 0 && !hasTakenEffect(migration)) return;
   if (!reportsStep(history, source, 'freeze') || !reportsChanges(history, source))
     return unjudged('frozen', 'unsupported', `not every node of ${from} reports its freezes and balance changes`);

@@ -2,7 +2,6 @@ import { isFinalAnswerCode, isUnavailableCode } from '../../../src/history/error
 import type { History } from '../../../src/history/history.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { pluralize } from '../../../src/support/text/pluralize.js';
 import { type Checker, type Findings, livenessRules } from '../../base/checker.js';
 import { createFindings, step } from '../../base/findings.js';
@@ -48,7 +47,7 @@ function check(history: History): Findings {
   let operations = 0;
   for (let i = 0; i < count; i++) {
     if (isHarness(i) || end[i] < 0) continue;
-    const kind = getOrCreate(kinds, String(nameOf(i)), () => ({
+    const kind = kinds.getOrInsertComputed(String(nameOf(i)), () => ({
       attempts: 0,
       ok: 0,
       declined: 0,

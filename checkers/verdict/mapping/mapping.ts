@@ -2,7 +2,6 @@ import type { CheckRequest, Header, SystemSpec } from '../../../src/history/head
 import type { History } from '../../../src/history/history.js';
 import { isSessionCheck } from '../../../src/history/meaning.js';
 import { traitsOf } from '../../../src/history/traits.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import type { Checker, Findings } from '../../base/checker.js';
 import { blameSystemFile, endSentence, unsupportedFindings } from '../../base/findings.js';
 import { isOpenBank } from '../../evidence/bank/calls.js';
@@ -193,7 +192,7 @@ function findUnknownUpdate({ name }: Checker, header: Header, calls: readonly Ma
     header.spec.readOnly?.[operation] === true || header.checks.some((check) => operationsReadBy(check).has(operation));
   const others = calls.filter((call) => call.fields === undefined && !call.isHarness && !isRead(call.means));
   const [unknown] =
-    [...groupByKey(others, (call) => call.name).values()].find((own) => !isShownReadOnly(name, own, calls)) ?? [];
+    [...Map.groupBy(others, (call) => call.name).values()].find((own) => !isShownReadOnly(name, own, calls)) ?? [];
   return (
     unknown &&
     `${unknown.place}: no check knows the operation "${unknown.name}", which may have changed the ${name}. Give it "readOnly: true" if it does not, "means" if it is a known operation, or "weight: 0" to leave it out`

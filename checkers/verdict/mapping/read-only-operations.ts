@@ -1,4 +1,3 @@
-import { groupByKey } from '../../../src/support/collections.js';
 import type { MappedCall } from './unread-fields.js';
 
 /** What two reads of one node show about the operations between them, apart from the adds. */
@@ -21,7 +20,7 @@ export function isShownReadOnly(
   if (type === 'set' && namesEveryLostElement(own, adds, reads)) return false;
   const compare = type === 'set' ? createSetComparison(adds) : createCounterComparison(adds);
   const unchanged = new Set<MappedCall>();
-  for (const series of groupByKey(reads, ({ node, args }) => JSON.stringify([node, args.key])).values()) {
+  for (const series of Map.groupBy(reads, ({ node, args }) => JSON.stringify([node, args.key])).values()) {
     const last = series.at(-1)!;
     for (const call of own) {
       const before = series.findLast(({ end }) => end < call.invoke);

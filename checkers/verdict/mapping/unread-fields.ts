@@ -1,7 +1,6 @@
 import type { History } from '../../../src/history/history.js';
 import { parseExactJson } from '../../../src/history/json/exact-json.js';
 import { operationMeaningOf, ownNameAt } from '../../../src/history/meaning.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import type { OperationFields } from '../../evidence/calls/operation-fields.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../../evidence/calls/operations.js';
 
@@ -137,7 +136,7 @@ function listUnread(calls: readonly MappedCall[], unreadOf: (call: MappedCall) =
   const fields = new Map<string, UnreadField>();
   for (const call of calls) {
     for (const [name, value] of unreadOf(call)) {
-      const field = getOrCreate(fields, name, () => ({ name, calls: [], values: new Set<string>() }));
+      const field = fields.getOrInsertComputed(name, () => ({ name, calls: [], values: new Set<string>() }));
       field.calls.push(call);
       field.values.add(JSON.stringify(value));
     }

@@ -5,7 +5,6 @@
 
 import type { History } from '../../../src/history/history.js';
 import { inOwnWords, operationMeaningOf, ownNameAt } from '../../../src/history/meaning.js';
-import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { clientOperationsOf, ENDED_OK } from '../../evidence/calls/operations.js';
 import { moneyConservation } from '../../money-conservation/checker.js';
@@ -55,7 +54,7 @@ export const findExchangedResults = oncePerHistory((history): string | undefined
 function listSuspects(history: History) {
   const { count, end, ending } = clientOperationsOf(history);
   const ends = Array.from({ length: count }, (_, i) => i).flatMap((i) => (ending[i] === ENDED_OK ? end[i] : []));
-  return [...groupByKey(ends, (row) => ownNameAt(history, row))].flatMap(([operation, rows]) => {
+  return [...Map.groupBy(ends, (row) => ownNameAt(history, row))].flatMap(([operation, rows]) => {
     const { results, rename } = operationMeaningOf(history.header.spec, operation) ?? {};
     if (results === undefined || Object.keys(results).length > 0 || rename?.result !== undefined) return [];
     if (rows.some((row) => 'result' in inOwnWords(history).body(row))) return [];
@@ -71,8 +70,8 @@ function groupByWord(history: History, rows: readonly number[]): Map<string, Map
   for (const row of rows)
     for (const [field, value] of Object.entries(history.body(row))) {
       if (field === 'result' || (typeof value !== 'string' && typeof value !== 'boolean')) continue;
-      const byValue = getOrCreate(fields, field, () => new Map<string, number[]>());
-      getOrCreate(byValue, JSON.stringify(value), () => []).push(row);
+      const byValue = fields.getOrInsertComputed(field, () => new Map<string, number[]>());
+      byValue.getOrInsertComputed(JSON.stringify(value), () => []).push(row);
     }
   return fields;
 }

@@ -7,7 +7,6 @@ import type { History } from '../../../src/history/history.js';
 import { parseExactJson } from '../../../src/history/json/exact-json.js';
 import { meaningOf } from '../../../src/history/meaning.js';
 import { withOwnFields } from '../../../src/history/meaning-view.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import type { Checker } from '../../base/checker.js';
 import { isOpenBank, updateKindsOf } from '../../evidence/bank/calls.js';
 import { operationClassesOf } from '../../evidence/calls/operation-classes.js';
@@ -27,17 +26,15 @@ export function isCheckedRefusal(facts: RunFacts, operation: number): boolean {
   const status = findRefusalStatus(history, operation);
   if (status === undefined) return false;
   const name = String(args(operation).do);
-  return getOrCreate(
-    getOrCreate(answers, facts, () => new Map<string, boolean>()),
-    `${status} ${name}`,
-    () => {
+  return answers
+    .getOrInsertComputed(facts, () => new Map<string, boolean>())
+    .getOrInsertComputed(`${status} ${name}`, () => {
       const own = [...invoke.keys()].filter((i) => ending[i] === ENDED_OK && !isHarness(i) && !isGiven(i));
       // A service that refuses everything shows nothing, whatever the checks say.
       if (!own.some((i) => classes[i].class === 'acknowledged')) return false;
       const alike = own.filter((i) => classes[i].code === status && args(i).do === name);
       return alike.length > 0 && checks.some((check) => check.verdict === 'pass' && examines(history, check, alike));
-    },
-  );
+    });
 }
 
 function examines(history: History, { request, by }: CheckResult, operations: number[]): boolean {

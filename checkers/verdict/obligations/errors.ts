@@ -1,7 +1,6 @@
 import { findErrorRow, listReplyTexts } from '../../../src/history/error-table.js';
 import { ownNameFor } from '../../../src/history/meaning.js';
 import { traitsOf } from '../../../src/history/traits.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import { pluralize } from '../../../src/support/text/pluralize.js';
 import { type Obligation, obligate } from '../../base/obligation.js';
 import { formatErrorRow, quoteReply } from '../../diagnosis/error-rows.js';
@@ -46,7 +45,7 @@ function requireAcceptedStatus(facts: RunFacts): Obligation[] {
   const { invoke, ending, args, isHarness } = clientOperationsOf(history);
   const classes = operationClassesOf(history);
   const results = [...invoke.keys()].filter((i) => ending[i] === ENDED_OK && !isHarness(i));
-  return [...groupByKey(results, (i) => String(args(i).do))].flatMap(([name, sent]) => {
+  return [...Map.groupBy(results, (i) => String(args(i).do))].flatMap(([name, sent]) => {
     const obligation = obligate('effect', `"${name}" is accepted`, sourceOfOperation(history, sent[0]));
     const isRejected = (i: number) =>
       classes[i].code !== undefined &&

@@ -5,7 +5,6 @@ import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { readPendingWork } from '../../../src/history/pending-work.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
-import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
 import type { Checker } from '../../base/checker.js';
 import { truncateMessage } from '../../base/findings.js';
 import { formatTimes } from '../../base/format-times.js';
@@ -162,7 +161,7 @@ function requireEveryReplica({ history, isSelection, author }: RunFacts): Obliga
     Object.keys(args(i)).every((key) => key === 'do' || key === 'at'),
   );
   const hasFailed = (i: number) => ending[i] !== ENDED_OK || (result(i).ok === false && Boolean(result(i).error));
-  const [unserved] = [...groupByKey(reads, (i) => args(i).do)].find(([, own]) => own.every(hasFailed)) ?? [];
+  const [unserved] = [...Map.groupBy(reads, (i) => args(i).do)].find(([, own]) => own.every(hasFailed)) ?? [];
   const source = systemSourceOf(history, 'finalRead');
   // If all fail, the final state has no read at all, which is another obligation.
   if (unserved !== undefined && spec.definedAt?.finalRead && reads.some((i) => ending[i] === ENDED_OK)) {
@@ -171,8 +170,7 @@ function requireEveryReplica({ history, isSelection, author }: RunFacts): Obliga
   }
   const accepting = new Map<unknown, boolean>();
   const acceptsUpdates = (node: unknown) =>
-    getOrCreate(
-      accepting,
+    accepting.getOrInsertComputed(
       node,
       () =>
         ending.findLast(
@@ -210,7 +208,7 @@ function listReplicatedKeyReads(history: History): number[] {
     return [];
   const { ending, args } = clientOperationsOf(history);
   const keyed = finalReadsOf(history).operations.filter((i) => 'key' in args(i));
-  return [...groupByKey(keyed, (i) => canonicalJson(args(i).key)).values()].flatMap((reads) =>
+  return [...Map.groupBy(keyed, (i) => canonicalJson(args(i).key)).values()].flatMap((reads) =>
     reads.some((i) => ending[i] === ENDED_OK) ? [...new Map(reads.map((i) => [args(i).at, i])).values()] : [],
   );
 }
@@ -248,7 +246,7 @@ function requireAvailableData(history: History): Obligation[] {
   const calm = [...invoke.keys()].filter((i) => invoke[i] > lastEnd && end[i] >= 0);
   const lastServed = new Map(calm.filter(isServed).map((i) => [`${at[i]} ${args(i).do}`, i]));
   const found = new Map<boolean, Obligation>();
-  for (const [subject, operations] of groupByKey(calm, subjectOf)) {
+  for (const [subject, operations] of Map.groupBy(calm, subjectOf)) {
     const failed = operations.slice(operations.findLastIndex(isServed) + 1);
     const refused = failed.filter(
       (i) => errors.has(i) && !isSentElsewhere(history, i) && lastServed.get(`${at[i]} ${args(i).do}`)! > i,
@@ -264,7 +262,7 @@ function requireAvailableData(history: History): Obligation[] {
       required,
     );
     const why = `${subject} stayed unavailable without a fault: it failed ${formatTimes(failed.length)} from event ${invoke[failed[0]]} on, last with ${error}, while others were served`;
-    getOrCreate(found, required, () =>
+    found.getOrInsertComputed(required, () =>
       obligation.open(why, { group: 'a key or an account stayed unavailable without a fault' }),
     );
   }

@@ -7,7 +7,6 @@ import { readOperatorStep } from '../../../src/history/operator-steps.js';
 import { isCrashExit, readExitStatus } from '../../../src/history/recorded-why.js';
 import { UNKNOWN_DIGEST } from '../../../src/history/revision.js';
 import { traitsOf } from '../../../src/history/traits.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import { didYouMean } from '../../../src/support/text/did-you-mean.js';
 import { noteOccurrence, type Obligation, obligate } from '../../base/obligation.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
@@ -89,11 +88,11 @@ function requireKeptHits({ history, isSelection }: RunFacts, faults: readonly Fa
 
 const listFaultResults = oncePerHistory((history: History) => {
   const planned = scenarioFaultsOf(history);
-  const results = groupByKey(faultImpactOf(history).faults, ({ fault }) => fault);
-  const eventsByFault = (k: string) => groupByKey(rowsOfKind(history, 'fault', k), (row) => history.seq[row]);
+  const results = Map.groupBy(faultImpactOf(history).faults, ({ fault }) => fault);
+  const eventsByFault = (k: string) => Map.groupBy(rowsOfKind(history, 'fault', k), (row) => history.seq[row]);
   const begins = eventsByFault('begin');
   const misses = eventsByFault('missed');
-  const byKind = groupByKey(planned, ({ kind }) => kind);
+  const byKind = Map.groupBy(planned, ({ kind }) => kind);
   return planned.map(({ kind: plannedKind, entry, step }, i) => {
     const kinds = results.get(i + 1)!;
     const [{ kind, fired }] = kinds;
@@ -127,7 +126,7 @@ export function findIneffectiveFaults(history: History): { never: string[]; idle
 const WAIVER = 'or add "optional: true" to it';
 
 function requireFiring(history: History, faults: readonly RequestedFault[]): Obligation[] {
-  const unfired = groupByKey(
+  const unfired = Map.groupBy(
     faults.filter(({ hasFired }) => !hasFired),
     ({ isRequired }) => isRequired,
   );
@@ -164,7 +163,7 @@ function describeMiss(history: History, fault: RequestedFault): string | undefin
 
 function requireHits(history: History, faults: readonly RequestedFault[]): Obligation[] {
   const fired = faults.filter(({ hasFired }) => hasFired);
-  const missed = groupByKey(
+  const missed = Map.groupBy(
     fired.filter(({ hasHit }) => !hasHit),
     (fault) => describeMiss(history, fault),
   );
@@ -207,7 +206,7 @@ function requireSomeEffect({ history }: RunFacts, faults: readonly RequestedFaul
 function noteUndrawnFaults({ history, exercise, author }: RunFacts): Obligation[] {
   if (author !== 'user') return [];
   const { loss, duplicate } = Object(scenarioFieldsOf(history).network);
-  const results = groupByKey(exercise.faults, ({ fault }) => fault);
+  const results = Map.groupBy(exercise.faults, ({ fault }) => fault);
   const ofRandom = scenarioFaultsOf(history).flatMap(({ entry }, i) => {
     const drawn = (results.get(i + 1) ?? []).flatMap(({ kind, fired }) => (fired > 0 ? kind : []));
     const kinds = drawn.length === 0 ? [] : Object.entries(Object(Object(entry.random).of));
@@ -227,7 +226,7 @@ function noteUndrawnFaults({ history, exercise, author }: RunFacts): Obligation[
 /** Returns the events of each action that was called, by its name. Those with a `why` have failed. */
 export function listActionCalls(history: History): ReadonlyMap<string, number[]> {
   const rows = [...rowsOfKind(history, 'run', 'operator')].filter((row) => history.body(row).step === 'action');
-  return groupByKey(rows, (row) => readOperatorStep(history, row).name);
+  return Map.groupBy(rows, (row) => readOperatorStep(history, row).name);
 }
 
 /** The user wrote an action even if a search calls it. There, one call may fail by chance, and any during an outage. */
@@ -242,7 +241,7 @@ function requireActions({ history, author }: RunFacts, faults: readonly Requeste
       caller?.source ?? systemSourceOf(history, 'adapter'),
       Boolean(caller),
     );
-    const byMember = groupByKey(rows, (row) => readOperatorStep(history, row).member);
+    const byMember = Map.groupBy(rows, (row) => readOperatorStep(history, row).member);
     // A fault may leave the choice of the member to chance, and an action may suit only the leader.
     const [member, failures] =
       [...byMember].find(
@@ -280,11 +279,11 @@ function requireCleanExits({ history, isSelection }: RunFacts): Obligation[] {
       ? obligation.open(`${text}. See its log. If it only refuses to run, make it exit with a code instead`, details)
       : obligation.excused(`${text}. That was excused, so check its log`, details);
   });
-  return [...groupByKey(exits, ({ group }) => group).values()].map(([first]) => first!);
+  return [...Map.groupBy(exits, ({ group }) => group).values()].map(([first]) => first!);
 }
 
 export function noteSupervisedExits(history: History): Obligation[] {
-  const byMember = groupByKey([...rowsOfKind(history, 'run', 'member-restart')], (row) => history.body(row).member);
+  const byMember = Map.groupBy([...rowsOfKind(history, 'run', 'member-restart')], (row) => history.body(row).member);
   return [...byMember].map(([member, rows]) => {
     const group = `${member} exited and was restarted, because it is supervised`;
     const when = rows.length === 1 ? 'event' : `${rows.length} times, first at event`;
@@ -300,7 +299,7 @@ function noteOverdueStops(history: History): Obligation[] {
   const rows = [...rowsOfKind(history, 'run', 'operator')].filter(
     (row) => history.body(row).step === 'stop' && history.why(row) !== '',
   );
-  return [...groupByKey(rows, (row) => readOperatorStep(history, row).member)].map(([member, [row]]) => {
+  return [...Map.groupBy(rows, (row) => readOperatorStep(history, row).member)].map(([member, [row]]) => {
     const group = `${member} ${history.why(row)}`;
     return obligate('member-exit', `${member} stops within its stopTimeout`, systemSourceOf(history)).note(
       `${group}, and was killed (event ${row}). Check what its shutdown waits for, or raise stopTimeout`,

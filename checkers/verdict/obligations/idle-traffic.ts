@@ -4,7 +4,6 @@
  */
 
 import type { History } from '../../../src/history/history.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import { joinWithAnd } from '../../../src/support/text/format-text.js';
 import { type Obligation, obligate } from '../../base/obligation.js';
 import { formatWait } from '../../diagnosis/gave-up.js';
@@ -28,7 +27,7 @@ export function noteIdleTraffic(history: History): Obligation[] {
   const deliveries = [...rowsOfKind(history, 'relay', 'deliver').filter(isLate)].filter((row) =>
     channelOf(row).every((name) => nodes.has(name)),
   );
-  const channels = [...groupByKey(deliveries, (row) => channelOf(row).join(' ')).values()];
+  const channels = [...Map.groupBy(deliveries, (row) => channelOf(row).join(' ')).values()];
   const [busiest = []] = channels.sort((a, b) => b.length - a.length);
   if (busiest.length < MIN_MESSAGES) return [];
   const names = [...new Set(busiest.map((row) => types[type[ref[row]]]))];

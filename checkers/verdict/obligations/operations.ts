@@ -4,7 +4,6 @@ import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import { pluralize } from '../../../src/support/text/pluralize.js';
 import { truncateMessage } from '../../base/findings.js';
 import { formatTimes } from '../../base/format-times.js';
@@ -77,7 +76,7 @@ function mostFrequentFailureReason(
 ): [reason: string, times: number, first: number] | undefined {
   const { end, ending, isHarness } = clientOperationsOf(history);
   const ended = [...end.keys()].filter((i) => !isHarness(i) && ending[i] !== ENDED_OK && end[i] >= 0 && isCounted(i));
-  const reasons = [...groupByKey(ended, (i) => history.why(end[i]))].filter(([reason]) => reason !== '');
+  const reasons = [...Map.groupBy(ended, (i) => history.why(end[i]))].filter(([reason]) => reason !== '');
   const [reason, operations] = reasons.sort(([, a], [, b]) => b.length - a.length)[0] ?? [];
   return operations && [reason, operations.length, operations[0]];
 }

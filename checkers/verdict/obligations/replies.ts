@@ -5,7 +5,6 @@ import { NO_RESULT_WORD } from '../../../src/history/meaning-results.js';
 import { listUnknownResultWords } from '../../../src/history/meaning-view.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import { pluralize } from '../../../src/support/text/pluralize.js';
 import { truncateMessage } from '../../base/findings.js';
 import { type Obligation, obligate } from '../../base/obligation.js';
@@ -56,7 +55,7 @@ export function listReplyObligations(facts: RunFacts): Obligation[] {
 /** Each result must mean applied or refused. The checks allow either outcome for any other, so they may have missed a bug. */
 export function requireKnownResults(history: History): Obligation[] {
   const { spec } = history.header;
-  return [...groupByKey(listUnknownResultWords(history), ({ operation }) => operation)].map(([name, all]) => {
+  return [...Map.groupBy(listUnknownResultWords(history), ({ operation }) => operation)].map(([name, all]) => {
     const words = [...new Set(all.map(({ word }) => word))].slice(0, MAX_QUOTED_WORDS);
     const field = operationMeaningOf(spec, name)?.rename?.result ?? 'result';
     const place = spec.definedAt?.[`operations.${name}`] ?? spec.name;
@@ -102,7 +101,7 @@ function requireIntactNodes(history: History): Obligation[] {
     const name = String(clientOperationsOf(history).args(operation).do);
     return isException(classifyReply(history.header.spec, name, history.body(row)));
   };
-  return [...groupByKey(clientRepliesOf(history), ({ node }) => node)].flatMap(([node, replies]) => {
+  return [...Map.groupBy(clientRepliesOf(history), ({ node }) => node)].flatMap(([node, replies]) => {
     if (replies.length < MIN_RECOVERY_ATTEMPTS || !replies.slice(-MIN_RECOVERY_ATTEMPTS).every(isBroken)) return [];
     const group = `${node} is broken, and its clients went on to other nodes`;
     const why = `${group}. Its last error was "${truncateMessage(String(history.body(replies.at(-1)!.row).text ?? ''))}". See its log`;
@@ -201,7 +200,7 @@ function requireLastingEffects({ history, checks }: RunFacts): Obligation[] {
   const classes = operationClassesOf(history);
   const isDeclined = (i: number) =>
     ending[i] === ENDED_OK ? result(i).ok === false : classes[i].cause === 'data' || classes[i].isDeclared;
-  return [...groupByKey([...invoke.keys()], (i) => String(nameOf(i)))].flatMap(([name, sent]) => {
+  return [...Map.groupBy([...invoke.keys()], (i) => String(nameOf(i)))].flatMap(([name, sent]) => {
     const means = meaningOf(history.header.spec, name);
     if (means === 'cas' || means === 'dequeue' || !known.has(means)) return [];
     const lastEffect = sent.findLastIndex((i) => classes[i].class === 'acknowledged');
@@ -259,7 +258,7 @@ function noteUnreadResults(history: History): Obligation[] {
   if (unread.length === 0) return [];
   const group = 'results came after a timeout or another reply, without any fault, and no check read them';
   const obligation = obligate('load', 'a check reads every result', operationSourceOf(history));
-  const byRequest = groupByKey(clientRepliesOf(history), ({ request }) => request);
+  const byRequest = Map.groupBy(clientRepliesOf(history), ({ request }) => request);
   const resultAt = (row: number) => canonicalJson({ ...history.body(row), msg_id: null });
   const areRepeats = unread.every(({ request, row }) => {
     const [first] = byRequest.get(request)!;

@@ -9,7 +9,6 @@ import { meaningOf, operationMeaningOf } from '../../../src/history/meaning.js';
 import { toCheckFields } from '../../../src/history/rename.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 import { truncateMessage } from '../../base/findings.js';
 import { type Obligation, obligate } from '../../base/obligation.js';
@@ -35,7 +34,7 @@ export function requireSingleResults({ history, checks, isSelection }: RunFacts)
       reply.requests === 1 &&
       (history.types[history.type[reply.row]] !== 'error' || tookEffect(history, reply) === false),
   );
-  for (const [first, ...later] of groupByKey(results, ({ request }) => request).values()) {
+  for (const [first, ...later] of Map.groupBy(results, ({ request }) => request).values()) {
     for (const second of later) {
       const difference = describeDifference(history, checks, first, second);
       if (!difference) continue;
@@ -115,7 +114,7 @@ const trafficOf = oncePerHistory((history) => {
   const isInternal = (row: number) =>
     processes[process[row]].role !== 'client' && !header.clients.includes(participants[to[row]]);
   return {
-    deliveries: groupByKey([...rowsOfKind(history, 'relay', 'deliver')], (row) => ref[row]),
+    deliveries: Map.groupBy([...rowsOfKind(history, 'relay', 'deliver')], (row) => ref[row]),
     internalSends: rowsOfKind(history, 'relay', 'send').filter(isInternal),
   };
 });

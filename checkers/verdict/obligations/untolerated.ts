@@ -6,7 +6,6 @@
 
 import { findFaultKind } from '../../../src/history/fault-kinds.js';
 import type { History } from '../../../src/history/history.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import { type Obligation, obligate } from '../../base/obligation.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { isExpected } from '../../evidence/calls/operation-steps.js';
@@ -92,7 +91,7 @@ function listStalledOperations(history: History, faultRow: number): number[] {
   const all = [...invoke.keys()];
   const served = all.filter((i) => ending[i] === ENDED_OK && invoke[i] > lastEnd);
   const lastServed = new Map(served.map((i) => [kindOf(i), i]));
-  const dropsByClient = groupByKey([...rowsOfKind(history, 'relay', 'drop')], (row) => findClientOfDrop(history, row));
+  const dropsByClient = Map.groupBy([...rowsOfKind(history, 'relay', 'drop')], (row) => findClientOfDrop(history, row));
   const wasDropped = (i: number) =>
     dropsByClient.get(nodeAt(history, invoke[i]))?.some((row) => row > invoke[i] && row < end[i]);
   const isUnanswered = (i: number) =>

@@ -7,7 +7,6 @@
  */
 
 import util from 'node:util';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { assertOrThrow, NODE_ASSERTIONS } from '../../../src/support/user-code/assertion-errors.js';
 import { readClosureScopes } from '../../../src/support/user-code/closures.js';
 import {
@@ -77,7 +76,7 @@ function copyFunction(run: Callable, code: RuleCode): Callable {
     const scope = scopes.find((one) => name in one);
     // Of the globals, only `console` and what a test runner has assigned can assert.
     if (scope === undefined || (scope === scopes.at(-1) && name !== 'console' && !isAssigned(scope, name))) continue;
-    const value = getOrCreate(variables, name, () => scope[name]);
+    const value = variables.getOrInsertComputed(name, () => scope[name]);
     const isConsole = scope[name] === scopes.at(-1)!.console;
     const replaced = isConsole
       ? { keys, standIn: keys[0] === 'assert' ? replaceLibrary(assertOrThrow, reference, code) : () => {} }

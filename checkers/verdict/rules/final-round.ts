@@ -1,6 +1,5 @@
 import { ERROR_CODES, isUnavailableCode } from '../../../src/history/error-codes.js';
 import type { History } from '../../../src/history/history.js';
-import { groupByKey } from '../../../src/support/collections.js';
 import type { UncheckedCode, UnknownReason } from '../../base/verdict.js';
 import { isSentElsewhere } from '../../evidence/availability/node-answers.js';
 import { lastErrorsOf } from '../../evidence/calls/last-errors.js';
@@ -21,7 +20,7 @@ export function listLastAttempts(round: readonly RecordedOperation[]): RecordedO
 
 /** Returns a read that no node has served. */
 export function findUnservedRead(reads: readonly RecordedOperation[]): RecordedOperation | undefined {
-  const requests = groupByKey(reads, (read) => JSON.stringify([read.name, read.arguments]));
+  const requests = Map.groupBy(reads, (read) => JSON.stringify([read.name, read.arguments]));
   return [...requests.values()].find((attempts) => attempts.every(({ kind }) => kind !== 'ok'))?.[0];
 }
 

@@ -5,7 +5,6 @@
  */
 
 import { mapJsonValues } from '../../../src/history/json/exact-json.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { addExact, isExactNumber, isJsonContainer } from '../../../src/support/exact-numbers.js';
 import {
   callRule,
@@ -139,7 +138,7 @@ export function createView({
 }: Watcher): (operation: RuleOperation) => RuleOperation {
   const proxies = new Map<object, object>();
   function wrap(value: object, operation: RuleOperation, part: string): object {
-    return getOrCreate(proxies, value, () => {
+    return proxies.getOrInsertComputed(value, () => {
       // A proxy would have to return the very fields of a frozen target.
       const copy = Array.isArray(value) ? value.slice() : { __proto__: Object.getPrototypeOf(value), ...value };
       return new Proxy(copy, {

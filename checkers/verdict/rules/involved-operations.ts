@@ -9,7 +9,6 @@
  */
 
 import { inspect, types } from 'node:util';
-import { groupByKey } from '../../../src/support/collections.js';
 import { ddmin } from '../../../src/support/ddmin.js';
 import { isExactNumber, isJsonContainer } from '../../../src/support/exact-numbers.js';
 import { callRuleOnAltered, type RuleInput, type UserRule } from './call-rule.js';
@@ -92,7 +91,7 @@ function listDifferences(actual: unknown, expected: unknown): Clue[] {
     const list = Symbol.iterator in side ? [...(side as Iterable<unknown>)] : Object.entries(side);
     return list.map((entry) => ({ entry, sign: i === 0 ? 1 : -1, isKeyed }));
   });
-  return [...groupByKey(entries, ({ entry }) => inspect(entry, { sorted: true })).values()]
+  return [...Map.groupBy(entries, ({ entry }) => inspect(entry, { sorted: true })).values()]
     .filter((equal) => equal.reduce((sum, { sign }) => sum + sign, 0) !== 0)
     .flatMap(([{ entry, isKeyed }]) => listFields(isKeyed ? (entry as unknown[])[0] : entry));
 }
@@ -148,7 +147,7 @@ function createScorer(
     (list) => new Set(list.map(toKey)),
   );
   const values = new Set(clues.map(([, value]) => String(value)));
-  const byField = groupByKey(all.flatMap(listOperationFields), ([field]) => field);
+  const byField = Map.groupBy(all.flatMap(listOperationFields), ([field]) => field);
   // A bare number may be a count, so it is taken only for an ID: a field whose values seldom repeat.
   const ids = new Set(
     [...byField].flatMap(([field, list]) => (2 * new Set(list.map(toKey)).size > list.length ? [field] : [])),
@@ -176,7 +175,7 @@ function findTopic(operations: readonly RuleOperation[], score: (clue: Clue) => 
   const scored = operations.flatMap(listOperationFields).map((clue) => ({ clue, score: score(clue) }));
   const best = scored.reduce((max, one) => Math.max(max, one.score), 0);
   if (best === 0) return undefined;
-  const groups = groupByKey(
+  const groups = Map.groupBy(
     scored.flatMap((one) => (one.score === best ? [one.clue] : [])),
     ([field]) => field,
   );

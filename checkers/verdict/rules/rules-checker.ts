@@ -1,7 +1,6 @@
 import type { History } from '../../../src/history/history.js';
 import { maskQuotedData } from '../../../src/history/output-masking.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import type { Checker, Findings } from '../../base/checker.js';
 import {
   createFindings,
@@ -66,7 +65,7 @@ export function createRulesChecker(name: string, rules: readonly UserRule[], exp
       const recorded = readRecordedOperations(history);
       const byRealm = new Map<unknown, CheckedRun>();
       return rules.some((rule) => {
-        const run = getOrCreate(byRealm, rule.realm.Object, () => readRun(history, recorded, rule.realm));
+        const run = byRealm.getOrInsertComputed(rule.realm.Object, () => readRun(history, recorded, rule.realm));
         const refusals = operations.map((i) => run.operations[i]);
         // Without final reads, a rule cannot fail merely because it misses the effect of an altered operation.
         if (rule.section === 'eventually')
@@ -108,7 +107,7 @@ function checkRules(history: History, rules: readonly UserRule[], exported: obje
   const held = new Map<UserRule, RuleStrength>();
   // An `eventually` rule may read what an `always` rule has collected.
   for (const rule of rules.toSorted((a, b) => Number(b.section === 'always') - Number(a.section === 'always'))) {
-    const run = getOrCreate(byRealm, rule.realm.Object, () => readRun(history, recorded, rule.realm));
+    const run = byRealm.getOrInsertComputed(rule.realm.Object, () => readRun(history, recorded, rule.realm));
     const result = rule.section === 'always' ? checkAlways(rule, run) : checkEventually(rule, run);
     if (typeof result === 'string') {
       const { samples, holds } = prepareReplay(rule, run);

@@ -1,7 +1,6 @@
 /** Decides what it is worth that a rule held: a mistake in the rule may have kept it from failing. */
 
 import { mapJsonValues } from '../../../src/history/json/exact-json.js';
-import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
 import { isJsonContainer } from '../../../src/support/exact-numbers.js';
 import { didYouMean, editDistance } from '../../../src/support/text/did-you-mean.js';
 import { analyzeRule } from './assertions.js';
@@ -58,7 +57,7 @@ const MAX_ACCESSES = 200;
 
 function sampleByType(operations: readonly RuleOperation[]): RuleOperation[] {
   const successful = operations.filter(({ outcome }) => outcome === 'ok');
-  return [...groupByKey(successful, ({ type }) => type).values()].flatMap((list) => sampleEvenly(list, SAMPLE_SIZE));
+  return [...Map.groupBy(successful, ({ type }) => type).values()].flatMap((list) => sampleEvenly(list, SAMPLE_SIZE));
 }
 
 export function sampleEvenly<Item>(items: readonly Item[], size: number): Item[] {
@@ -109,7 +108,7 @@ export function findAbsentFields(
       pending,
     });
   }
-  return [...groupByKey(reads, ({ part, key }) => (part ? `${part}.${key}` : key))].flatMap(([field, list]) => {
+  return [...Map.groupBy(reads, ({ part, key }) => (part ? `${part}.${key}` : key))].flatMap(([field, list]) => {
     const [{ key, part }] = list;
     const types = new Set(list.map(({ type }) => type));
     const examined = all.filter(({ type }) => types.has(type));
@@ -151,7 +150,7 @@ const MIN_VALUE_LENGTH = 4;
  */
 export function findAbsentValues(rule: UserRule, all: readonly RuleOperation[], holds: RuleReplay): AbsentName[] {
   const { comparisons, strings } = analyzeRule(rule.run);
-  return [...groupByKey(comparisons, ({ name }) => name)].flatMap(([name, list]) => {
+  return [...Map.groupBy(comparisons, ({ name }) => name)].flatMap(([name, list]) => {
     const values = new Set(all.flatMap(({ args, result }) => listStrings([args, result], name)));
     return [...new Set(list.map(({ text }) => text))].flatMap((text) => {
       if (values.has(text) || text.length < MIN_VALUE_LENGTH) return [];
@@ -179,7 +178,7 @@ function createAlteredView({ realm }: UserRule, alter: (owner: Fields) => Fields
     isJsonContainer(value) && !Array.isArray(value) ? alter(value as Fields) : value;
   const copies = new Map<RuleOperation, RuleOperation>();
   return (one: RuleOperation) =>
-    getOrCreate(copies, one, () => {
+    copies.getOrInsertComputed(one, () => {
       const [args, result] = [one.args, one.result].map((part) => part && mapJsonValues(part, alterObject));
       return copyFrozen({ ...one, args, result }, realm) as RuleOperation;
     });

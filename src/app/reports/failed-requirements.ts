@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { FailedRequirement } from '../../report/html/requirement-list.js';
 import type { RequirementResult } from '../../report/requirements.js';
-import { getOrCreate } from '../../support/collections.js';
 import { listMarkdownSpans, type MarkdownSpan } from '../../support/text/markdown-spans.js';
 
 /** Returns the requirements that are broken or suspected, each with its paragraph of the specification. */
@@ -11,7 +10,7 @@ export function readFailedRequirements(results: readonly RequirementResult[]): F
     .filter(({ failedIn }) => failedIn !== undefined)
     .map((result) => {
       const file = result.link.slice(0, result.link.lastIndexOf('#'));
-      const spans = getOrCreate(spansByFile, file, () => readSpans(file));
+      const spans = spansByFile.getOrInsertComputed(file, () => readSpans(file));
       return { ...result, paragraph: spans.find(({ attributes }) => attributes.id === result.name)?.paragraph };
     });
 }

@@ -14,7 +14,6 @@ import { withSimulator } from '../../scenario/overrides.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { isAutomaticSimulator } from '../../scenario/simulator-choice.js';
 import { withActivity } from '../../support/activity.js';
-import { getOrCreate } from '../../support/collections.js';
 import { isWasmFile } from '../../support/processes/executable-check.js';
 import type { AppContext } from '../context.js';
 import type { RunRequest } from '../options/run-request.js';
@@ -33,7 +32,7 @@ export function createProgramPreparer(
 
   function prepareOnce(scenario: Scenario, run: CommandRun): void {
     const key = JSON.stringify([scenario.simulator, run.command, run.transport ?? 'nats']);
-    const refusal = getOrCreate(refusals, key, () => findRefusal(scenario, run, onNotice));
+    const refusal = refusals.getOrInsertComputed(key, () => findRefusal(scenario, run, onNotice));
     if (refusal !== 'accepted') throw refusal;
   }
 

@@ -3,7 +3,6 @@ import { hasHostablePrograms } from '../../run/launcher.js';
 import { toPortableScenario } from '../../run/open-system.js';
 import { userCommandsOf } from '../../run/user-programs.js';
 import { type KnownRun, runWorkerPool } from '../../run/worker-pool.js';
-import { groupByKey } from '../../support/collections.js';
 import { listSecrets } from '../../support/secrets/redact.js';
 import type { AppContext } from '../context.js';
 import { findProbedRun } from './launcher-fallback.js';
@@ -114,7 +113,7 @@ function findHostedPrograms(tasks: readonly RunTask[], jobs: number): Map<number
       hasHostablePrograms(scenario) &&
       !listPerformers({ scenario, isSimulated: true, hooks: {} }).some(({ startsWorkers }) => startsWorkers),
   );
-  const groups = groupByKey(hostable, ({ scenario }) => [...new Set(userCommandsOf(scenario).map(String))].join('\n'));
+  const groups = Map.groupBy(hostable, ({ scenario }) => [...new Set(userCommandsOf(scenario).map(String))].join('\n'));
   const programsByIndex = new Map<number, HostedPrograms>();
   for (const group of groups.values()) {
     if (group.length < MIN_HOSTED_RUNS_PER_WORKER * jobs) continue;

@@ -1,5 +1,4 @@
 import type { Command } from 'commander';
-import { groupByKey } from '../../support/collections.js';
 
 /** A long `--help` begins with the command's common flags, which are those that no topic lists. The topics follow in this order. */
 const TOPICS: Readonly<Record<string, string>> = {
@@ -32,6 +31,6 @@ export function groupFlags(command: Command): void {
   // Commander would order the groups by their first flags.
   command.configureHelp({
     groupItems: (_all, visible, headingOf) =>
-      new Map([...groupByKey(visible, headingOf)].sort(([a], [b]) => headings.indexOf(a) - headings.indexOf(b))),
+      new Map([...Map.groupBy(visible, headingOf)].sort(([a], [b]) => headings.indexOf(a) - headings.indexOf(b))),
   });
 }

@@ -5,7 +5,6 @@ import { type ConformanceRun, isInconclusive } from '../../app/run/conformance-r
 import { deriveReportOutcome } from '../../report/outcome.js';
 import { scenarioNameOf } from '../../report/report.js';
 import { formatCutLine, type TextLayout, wrapText } from '../../report/terminal/layout.js';
-import { groupByKey } from '../../support/collections.js';
 import { pluralize } from '../../support/text/pluralize.js';
 import { isSelection } from '../baseline/apply-baseline.js';
 import type { ConformanceResults } from '../conform-hooks.js';
@@ -57,7 +56,7 @@ function findScenarioProblems({ runs, isExcused }: ConformanceResults): Scenario
     return PROBLEMS.indexOf(deriveReportOutcome(run.report).kind === 'unknown' ? 'undecided' : 'failed');
   }
   const unpassed = runs.filter(({ report, interrupted }) => !report.asExpected && interrupted !== true);
-  const byScenario = groupByKey(unpassed, ({ report }) => scenarioNameOf(report.file!));
+  const byScenario = Map.groupBy(unpassed, ({ report }) => scenarioNameOf(report.file!));
   return new Map(Array.from(byScenario, ([name, own]) => [name, PROBLEMS[Math.min(...own.map(rank))]]));
 }
 
@@ -93,7 +92,7 @@ function countUntested({ summary, additions }: ConformanceResults, problems: Sce
   const faults = new Set(ineffectiveFaults.map(({ scenario, fault }) => `${scenario} ${fault}`));
   return [
     ...{ all: [], first: ['your program as any node but the first'], none: ['your node (pass --node)'] }[userNodes],
-    ...[...groupByKey(skipped, ({ reason }) => reason)].flatMap(([reason, same]) =>
+    ...[...Map.groupBy(skipped, ({ reason }) => reason)].flatMap(([reason, same]) =>
       count(same, 'scenario', ` ${SKIP_REASONS[reason]}`),
     ),
     ...count(

@@ -1,5 +1,4 @@
 import type { RequirementResult } from '../../report/requirements.js';
-import { groupByKey } from '../../support/collections.js';
 import { pluralize } from '../../support/text/pluralize.js';
 import type { SummarySection } from './summary.js';
 
@@ -59,7 +58,7 @@ export function listRequirementSections(results: readonly RequirementResult[], i
 export function listUntestedRequirements(results: readonly RequirementResult[], isAbridged: boolean): string[] {
   const untested = results.filter(({ status }) => status === 'not-tested');
   return Array.from(
-    groupByKey(untested, ({ why }) => why),
+    Map.groupBy(untested, ({ why }) => why),
     ([why, same]) => {
       const names = listNames(
         same.map(({ name }) => name),

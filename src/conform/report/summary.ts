@@ -5,7 +5,6 @@ import type { SystemSpec } from '../../history/header.js';
 import type { Report } from '../../report/report.js';
 import { assessRequirements, type PlannedRequirement, type RequirementResult } from '../../report/requirements.js';
 import { isEdgeName } from '../../scenario/edges/derive-edges.js';
-import { groupByKey } from '../../support/collections.js';
 import { pluralize } from '../../support/text/pluralize.js';
 import { isNotExercised } from './table.js';
 
@@ -217,7 +216,7 @@ function listNotes(runs: readonly ConformanceRun[], kind: ObligationKind): strin
     obligations.filter((one) => one.kind === kind && isNote(one)).map((one) => ({ ...one, number })),
   );
   return Array.from(
-    groupByKey(notes, ({ group }) => group).values(),
+    Map.groupBy(notes, ({ group }) => group).values(),
     ([{ number, why }, ...others]) =>
       `In scenario ${number}${others.length > 0 ? ` and ${pluralize(others.length, 'other run')}` : ''}, ${why}.`,
   );

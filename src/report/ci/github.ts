@@ -6,7 +6,6 @@
 import { findingIdOf, ruleOfFinding } from '../../../checkers/base/finding-id.js';
 import { mayFollowFrom } from '../../../checkers/base/violation-order.js';
 import { maskReportText } from '../../history/output-masking.js';
-import { groupByKey } from '../../support/collections.js';
 import { fileOfScenarioPath } from '../../support/scenario-path.js';
 import { truncateText } from '../../support/text/format-text.js';
 import { pluralize } from '../../support/text/pluralize.js';
@@ -61,7 +60,7 @@ export function annotateReports(reports: readonly Report[], suite: SuiteFindings
     .flatMap((report) => listOtherProblems(report, violations.get(report)!.length > 0, suite))
     .filter(({ requirement }) => requirement === undefined || !named.has(requirement));
   const warnings = (suite.warnings ?? []).flatMap((report) => listWarnings(report, suite));
-  return [...groupByKey([...ofRules, ...others, ...warnings], ({ key }) => key).values()].map(toAnnotation);
+  return [...Map.groupBy([...ofRules, ...others, ...warnings], ({ key }) => key).values()].map(toAnnotation);
 }
 
 function isExit({ key }: RunProblem): boolean {
@@ -148,7 +147,7 @@ export function renderGithubAnnotations(
   annotations: readonly GithubAnnotation[],
   locate: (file: string) => string | undefined,
 ): string {
-  const shown = [...groupByKey(annotations, ({ level }) => level).values()].flatMap((same) =>
+  const shown = [...Map.groupBy(annotations, ({ level }) => level).values()].flatMap((same) =>
     same.slice(0, MAX_ANNOTATIONS),
   );
   const commands = shown.map(({ level, title, message, command, file, line }) => {

@@ -3,7 +3,6 @@ import { rowsOfKind as eventsOfKind } from '../../../checkers/evidence/events/ev
 import { NODE_KINDS } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import { readMemberLoss } from '../../history/member-losses.js';
-import { getOrCreate } from '../../support/collections.js';
 import { truncateText } from '../../support/text/format-text.js';
 import { pluralize } from '../../support/text/pluralize.js';
 import { escapeTerminal } from '../escape.js';
@@ -44,7 +43,9 @@ const diskNotesByProcess = oncePerHistory((_: History) => new Map<number, Map<nu
 export function describeDiskBefore(history: History, row: number): string[] {
   const process = history.process[row]!;
   if (history.position[row]! < 0 || !diskEventsByProcess(history)[process]?.length) return [];
-  const note = getOrCreate(diskNotesByProcess(history), process, () => collectDiskNotes(history, process)).get(row);
+  const note = diskNotesByProcess(history)
+    .getOrInsertComputed(process, () => collectDiskNotes(history, process))
+    .get(row);
   return note === undefined ? [] : [note];
 }
 

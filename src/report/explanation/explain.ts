@@ -2,7 +2,6 @@ import type { Verdict, Violation } from '../../../checkers/base/verdict.js';
 import type { CapturedTraffic } from '../../history/exchange.js';
 import type { History } from '../../history/history.js';
 import { nemesisLogOf } from '../../history/nemesis-log.js';
-import { getOrCreate } from '../../support/collections.js';
 import { truncateText } from '../../support/text/format-text.js';
 import { escapeTerminal } from '../escape.js';
 import { hasRealTimes } from '../event-times.js';
@@ -83,7 +82,7 @@ function toSteps(history: History, story: Story, violation: Violation): Explanat
   const outputs = new Map<number | undefined, number>();
   for (const { events } of lines)
     for (const row of events.filter((one) => witness.has(one)))
-      getOrCreate(outputs, findInput(history, row), () => Math.min(...events));
+      outputs.getOrInsertComputed(findInput(history, row), () => Math.min(...events));
   function rateLine(index: number): number {
     const { kind, row, events } = lines[index]!;
     // If the evidence itself is too long, its end matters most.

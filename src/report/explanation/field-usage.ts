@@ -1,7 +1,6 @@
 import { oncePerHistory } from '../../../checkers/base/once-per-history.js';
 import { rowsOfKind } from '../../../checkers/evidence/events/event-index.js';
 import type { History } from '../../history/history.js';
-import { getOrCreate } from '../../support/collections.js';
 import { isBetweenNodes } from './messages.js';
 
 /** What a run shows about the fields of the messages between its nodes, whatever their protocol. */
@@ -61,7 +60,7 @@ function sampleFields(history: History): Map<string, FieldSamples> {
   for (const row of sends.subarray(0, MAX_SAMPLED_MESSAGES)) {
     const sender = history.processes[history.process[row]!]!.participant;
     for (const [name, value] of listLeaves(history.body(row), 0)) {
-      const samples = getOrCreate(fields, name, () => ({
+      const samples = fields.getOrInsertComputed(name, () => ({
         values: new Set<unknown>(),
         sentValues: new Set<string>(),
         senders: new Set<string>(),

@@ -2,7 +2,6 @@ import { oncePerHistory } from '../../../checkers/base/once-per-history.js';
 import { consumptionOf, findHandledDelivery } from '../../../checkers/evidence/events/consumption.js';
 import { rowsOfKind } from '../../../checkers/evidence/events/event-index.js';
 import type { History } from '../../history/history.js';
-import { getOrCreate } from '../../support/collections.js';
 import { type Focus, labelEvent } from './event-label.js';
 
 /** How far the copies of a broadcast, or a client's event and its message, may be apart in the history. */
@@ -210,8 +209,8 @@ const labelsOf = oncePerHistory(() => new Map<Focus, Map<number, string>>());
 
 /** In a flood, each send is compared with hundreds of its neighbors, and a label costs as much as its body is long. */
 function labelOnce(history: History, row: number, focus: Focus): string {
-  const labels = getOrCreate(labelsOf(history), focus, () => new Map());
-  return getOrCreate(labels, row, () => labelEvent(history, row, focus));
+  const labels = labelsOf(history).getOrInsertComputed(focus, () => new Map());
+  return labels.getOrInsertComputed(row, () => labelEvent(history, row, focus));
 }
 
 /** Returns the consecutive sends of one process that have the same label as `send` and different destinations. */

@@ -1,5 +1,4 @@
 import type { NemesisEntry } from '../../history/nemesis-log.js';
-import { getOrCreate } from '../../support/collections.js';
 import { formatFields } from '../format.js';
 
 /** A fault of Jepsen's nemesis. Without `end`, it lasted to the end of the log. */
@@ -60,7 +59,7 @@ export function findNemesisFaults(entries: readonly NemesisEntry[]): NemesisFaul
       isCrash: words.some((word) => ENDED_BY_WORD.start!.includes(word)),
     };
     faults.push(fault);
-    getOrCreate(openByName, f, () => []).push(fault);
+    openByName.getOrInsertComputed(f, () => []).push(fault);
   }
   return faults;
 }

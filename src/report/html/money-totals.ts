@@ -1,6 +1,6 @@
 import { type ReportedPosting, reportedPostingsOf } from '../../../checkers/evidence/bank/postings.js';
 import type { History } from '../../history/history.js';
-import { addIfAbsent, groupByKey } from '../../support/collections.js';
+import { addIfAbsent } from '../../support/collections.js';
 import { sum } from '../../support/numbers.js';
 
 /**
@@ -11,7 +11,7 @@ import { sum } from '../../support/numbers.js';
 export function totalMoneyOverTime(history: History): [row: number, total: number][] {
   const changes = readChanges(history);
   if (changes.length === 0) return [];
-  for (const legs of groupByKey(changes, ({ tx }) => tx).values()) {
+  for (const legs of Map.groupBy(changes, ({ tx }) => tx).values()) {
     const [debit, credit] = [true, false].map((isDebit) => legs.find((leg) => leg.isDebit === isDebit));
     if (debit === undefined || credit === undefined) continue;
     const row = Math.max(debit.row, credit.row);

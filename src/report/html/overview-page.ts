@@ -1,6 +1,5 @@
 import { ruleOfFinding } from '../../../checkers/base/finding-id.js';
 import { CHECKERS } from '../../../checkers/registry.js';
-import { groupByKey } from '../../support/collections.js';
 import { truncateText } from '../../support/text/format-text.js';
 import { formatThousands } from '../../support/text/pluralize.js';
 import { escapeXml, escapeXmlData } from '../escape.js';
@@ -83,7 +82,7 @@ function renderWarningLinks(rows: readonly OverviewRow[]): string {
     }),
   );
   return Array.from(
-    groupByKey(items, ({ id }) => id),
+    Map.groupBy(items, ({ id }) => id),
     ([id, group]) =>
       `<section id="${id}"><h2>${escapeXml(group[0].title)}</h2><ul>${group.map(({ html }) => html).join('\n')}</ul></section>`,
   ).join('\n');

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../support/collections.js';
 import { truncateText } from '../../support/text/format-text.js';
 import { formatThousands } from '../../support/text/pluralize.js';
 import { escapeXml } from '../escape.js';
@@ -232,8 +231,7 @@ function renderBands(bands: readonly ChartBand[], { x, rowHeight, height }: Geom
       ([top, size]) =>
         `<rect x="${left}" y="${top}" width="${right - left}" height="${size}"/><path d="M${left} ${top}v${size}"/>`,
     );
-    getOrCreate(
-      shapes,
+    shapes.getOrInsertComputed(
       `${style} ${shape}`,
       () => `<g class="band ${style}"${renderEventData(event)}><title>${escapeXml(label)}</title>${shape.join('')}</g>`,
     );

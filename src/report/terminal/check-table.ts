@@ -2,7 +2,6 @@ import type { UncheckedRule, Verdict } from '../../../checkers/base/verdict.js';
 import { formatFinalTotal } from '../../../checkers/money-conservation/total.js';
 import { listMissingEvidence } from '../../../checkers/verdict/obligations/checks.js';
 import type { History } from '../../history/history.js';
-import { groupByKey } from '../../support/collections.js';
 import { displayWidth, padToWidth } from '../../support/text/display-width.js';
 import { joinWithAnd } from '../../support/text/format-text.js';
 import { pluralize } from '../../support/text/pluralize.js';
@@ -38,7 +37,7 @@ export function formatCheckTable(
   const remediable = checks.filter(
     ({ checker, reason, remedy }) => notExercised.includes(checker) && reason === 'vacuous' && remedy !== undefined,
   );
-  const advised = [...groupByKey(remediable, ({ why, remedy }) => `${why}; ${remedy}`)].flatMap(([advice, alike]) =>
+  const advised = [...Map.groupBy(remediable, ({ why, remedy }) => `${why}; ${remedy}`)].flatMap(([advice, alike]) =>
     wrapText(prefix, prefix.length, `${alike.map(({ checker }) => checker).join(', ')} (${advice})`, layout),
   );
   const idle = notExercised.filter((name) => remediable.every(({ checker }) => checker !== name));
@@ -55,7 +54,7 @@ export function formatMissingEvidence(
 ): string[] {
   const hasEntry = (name: string) => checks.some(({ checker }) => checker === name) && !notExercised.includes(name);
   const missing = listMissingEvidence(history, checks).filter(([name]) => !hasEntry(name));
-  return [...groupByKey(missing, ([, needed]) => needed)].flatMap(([needed, entries]) =>
+  return [...Map.groupBy(missing, ([, needed]) => needed)].flatMap(([needed, entries]) =>
     wrapText('  ', 4, `${joinWithAnd(entries.map(([name]) => name))} could be checked if ${needed}`, layout, 2),
   );
 }

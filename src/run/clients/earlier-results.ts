@@ -8,7 +8,7 @@ import {
   type UnresolvedEvent,
   unwrapResult,
 } from '../../history/references.js';
-import { addIfAbsent, getOrCreate, groupByKey } from '../../support/collections.js';
+import { addIfAbsent } from '../../support/collections.js';
 import type { OperationCompletion, OperationRequest } from '../../system/clients/session.js';
 
 /** The successful results of one run, from which references get their values. */
@@ -47,7 +47,7 @@ export function createEarlierResults(
     remember(operation, completion, source = operation, user = undefined) {
       if (completion === undefined || !isAcknowledged(operation, completion)) return;
       for (const key of user === undefined ? [source] : [source, nameOwnSource(source, user)]) {
-        const results = getOrCreate(bySource, key, () => []);
+        const results = bySource.getOrInsertComputed(key, () => []);
         if (results.unshift(completion) > MAX_RESULTS) results.pop();
       }
     },
@@ -56,7 +56,7 @@ export function createEarlierResults(
       const values = new Map<string, unknown>();
       const sources: Record<string, number> = {};
       const user = userOfArguments(request.arguments);
-      for (const [source, own] of groupByKey(references, sourceOfReference)) {
+      for (const [source, own] of Map.groupBy(references, sourceOfReference)) {
         const isOwn =
           user !== undefined && (usersOf(source)?.includes(user) || bySource.has(nameOwnSource(source, user)));
         const results = bySource.get(isOwn ? nameOwnSource(source, user) : source) ?? [];

@@ -5,7 +5,6 @@ import { listReferences, sourceOfReference } from '../../history/references.js';
 import { isUpdate } from '../../history/updates.js';
 import { keyedRandom, pickWeighted } from '../../hosts/node-api/random.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
-import { getOrCreate } from '../../support/collections.js';
 import { accountsByCluster, areNodeAccounts, createAccountSampler } from '../../system/clients/account-sampler.js';
 import { accountsInArguments, nodesServing, transferShareOf } from '../../system/clients/operation.js';
 import type { OperationCompletion, OperationRequest } from '../../system/clients/session.js';
@@ -216,7 +215,7 @@ function createKeyOwners({ singleWriterKeys: share = 0, clients }: ScenarioWorkl
   return (clientIndex: number, meaning: string, args: Record<string, unknown>): boolean =>
     share === 0 ||
     listOverwrittenKeys(meaning, args).every((key) =>
-      [EVERYONE, clientIndex].includes(getOrCreate(owners, JSON.stringify(key), chooseOwner)),
+      [EVERYONE, clientIndex].includes(owners.getOrInsertComputed(JSON.stringify(key), chooseOwner)),
     );
 }
 
@@ -243,5 +242,5 @@ function shareDraws(draw: (purpose: string) => number, seed: number, period: num
  */
 export function createSharedDraw(): (purpose: string) => number {
   const choices = new Map<string, number>();
-  return (purpose) => getOrCreate(choices, purpose, () => (0.65 + 0.618 * choices.size) % 1);
+  return (purpose) => choices.getOrInsertComputed(purpose, () => (0.65 + 0.618 * choices.size) % 1);
 }

@@ -3,7 +3,6 @@ import { createConflictReader, hasConflictStatus } from '../../history/conflict-
 import { vocabularyEntryOf } from '../../history/meaning.js';
 import { isConflictCode, isTurnedAwayCode, listUpdateKeys } from '../../history/update-keys.js';
 import { isUpdate } from '../../history/updates.js';
-import { getOrCreate } from '../../support/collections.js';
 import type { OperationCompletion, OperationRequest } from '../../system/clients/session.js';
 import type { DriverContext } from './driver.js';
 
@@ -68,7 +67,7 @@ export function createTroubledKeys({ config, classify }: TroubledKeyPorts) {
           troubled.delete(`${name} ${key}`);
           continue;
         }
-        const one = getOrCreate(troubled, `${name} ${key}`, () => ({
+        const one = troubled.getOrInsertComputed(`${name} ${key}`, () => ({
           name,
           key,
           conflicts: 0,

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../support/collections.js';
 import { truncateText } from '../../support/text/format-text.js';
 import { pluralize } from '../../support/text/pluralize.js';
 
@@ -30,8 +29,8 @@ export function createTrafficTally(now: () => number): TrafficTally {
 
   return {
     add(node, type, bytes) {
-      getOrCreate(byNode, node, () => ({ count: 0 })).count++;
-      getOrCreate(byType, type, () => ({ count: 0 })).count++;
+      byNode.getOrInsertComputed(node, () => ({ count: 0 })).count++;
+      byType.getOrInsertComputed(type, () => ({ count: 0 })).count++;
       total++;
       totalBytes += bytes;
     },

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../support/collections.js';
 import { matchWithinLimit, SLOW_PATTERN_ADVICE } from '../../support/patterns/bounded-match.js';
 import { compilePrintPattern } from '../../support/patterns/print-pattern.js';
 import type { KeyedFault } from './fault-decisions.js';
@@ -30,7 +29,7 @@ export function createPrintTriggers(missed: (plan: KeyedFault, why: string) => v
     count(plan, pattern, lines) {
       if (lines.length === 0 || abandoned.has(plan)) return 0;
       if (PLAIN_TEXT.test(pattern)) return lines.filter((line) => line.includes(pattern)).length;
-      const regexp = getOrCreate(regexps, pattern, () => compilePrintPattern(pattern));
+      const regexp = regexps.getOrInsertComputed(pattern, () => compilePrintPattern(pattern));
       const matched = matchWithinLimit(() => lines.filter((line) => regexp.test(line)).length);
       if (matched !== undefined) return matched.result;
       abandoned.add(plan);

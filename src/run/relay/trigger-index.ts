@@ -7,7 +7,6 @@
  * - Faults whose triggers differ only in `nth` see the same matches. The one with the lowest `nth` counts for all of them. At its
  *   match it stops listening, and hands the count to the next.
  */
-import { groupByKey } from '../../support/collections.js';
 import { findFirstIndex } from '../../support/numbers.js';
 import { type FaultCondition, isWirePattern } from '../../system/faults/fault.js';
 import { isLasting, type KeyedFault } from './fault-decisions.js';
@@ -34,14 +33,14 @@ export function createTriggerIndex(plans: readonly KeyedFault[]): TriggerIndex {
   const successors = new Map<KeyedFault, KeyedFault[]>();
   const listed = plans.filter(({ trigger }) => 'when' in trigger && !('step' in trigger));
   /** The faults that wait for their `since`, with the earliest last. */
-  const sleeping = [...groupByKey(listed, keyOfMatches).values()].flatMap(linkByNth);
+  const sleeping = [...Map.groupBy(listed, keyOfMatches).values()].flatMap(linkByNth);
   sleeping.sort((a, b) => wakeTimeOf(b) - wakeTimeOf(a));
 
   /** Returns the faults with the lowest `nth`. */
   function linkByNth(group: readonly KeyedFault[]): KeyedFault[] {
     const nthOf = (plan: KeyedFault) => conditionOf(plan).nth!;
     const ascending = group.toSorted((a, b) => nthOf(a) - nthOf(b));
-    const ranks = [...groupByKey(ascending, nthOf).values()];
+    const ranks = [...Map.groupBy(ascending, nthOf).values()];
     for (let i = 1; i < ranks.length; i++) successors.set(ranks[i - 1]![0]!, ranks[i]!);
     return ranks[0]!;
   }

@@ -7,7 +7,6 @@ import { hasBothNames, invocationRenameOf } from '../../history/meaning-results.
 import { toCheckFields, toOwnFields } from '../../history/rename.js';
 import { withSortedElements } from '../../history/sets.js';
 import { traitsOf } from '../../history/traits.js';
-import { groupByKey } from '../../support/collections.js';
 import type { OperationCompletion } from '../../system/clients/session.js';
 import type { EndedOperation, FinalRead } from '../../system/system.js';
 import { ownCheckersOf } from '../open-system.js';
@@ -66,7 +65,7 @@ export function createRoundReader(
   const { isKeyBehind } = finalRead;
   if (isKeyBehind !== undefined) {
     const keyOf = (operation: EndedOperation) => canonicalJson(operation.arguments.key);
-    const byKey = groupByKey(ended, keyOf);
+    const byKey = Map.groupBy(ended, keyOf);
     tests.push(
       (round) => !round.some((read) => read.kind === 'ok' && isKeyBehind(read.result, byKey.get(keyOf(read)) ?? [])),
     );
@@ -94,7 +93,7 @@ function agreesOnEachKey(round: readonly RecordedOperation[], { checks, sessionF
     const { $token, ...state } = toCheckFields(result, sessionField === undefined ? {} : { $token: sessionField });
     return canonicalJson(comparesAll ? state : (withSortedElements(result).value ?? null));
   }
-  return groupByKey(answered, (read) => canonicalJson(read.arguments.key))
+  return Map.groupBy(answered, (read) => canonicalJson(read.arguments.key))
     .values()
     .every((reads) => new Set(reads.map(formatValue)).size === 1);
 }
@@ -222,7 +221,7 @@ function planMissingPasses(readings: readonly Reading[], readersOf: (account: st
   const serving = new Set(readings.filter(hasAnswer).map(({ node }) => node));
   const pass: Reading[] = [];
   let answers = MIN_PASSES;
-  for (const [account, own] of groupByKey(readings, (reading) => reading.account!)) {
+  for (const [account, own] of Map.groupBy(readings, (reading) => reading.account!)) {
     const node = readersOf(account).find((reader) => serving.has(reader));
     if (node === undefined) return [];
     pass.push({ node, operation: own[0]!.operation, account, arguments: own[0]!.arguments! });

@@ -1,4 +1,3 @@
-import { groupByKey } from '../../support/collections.js';
 import type { CompleteRegistries } from '../registries.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 import { type FieldError, withSuggestion } from '../validate/field-error.js';
@@ -19,7 +18,7 @@ export function adviseOnErrors(
 ): Advice[] {
   const system = registries.systems[String(scenario.system)]!;
   const context = { scenario, system, registries, topics: listScenarioTopics(scenario, schema, system, registries) };
-  const groups = groupByKey(errors.slice(0, MAX_ADVISED_ERRORS).map(withSuggestion), ({ path }) =>
+  const groups = Map.groupBy(errors.slice(0, MAX_ADVISED_ERRORS).map(withSuggestion), ({ path }) =>
     findEntryPath(path)?.join('.'),
   );
   const advice = [...groups.values()].flatMap((group) => {

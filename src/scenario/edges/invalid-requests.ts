@@ -12,7 +12,6 @@ import { readReference, sourceOfReference } from '../../history/references.js';
 import { readFieldPath, withFieldPath } from '../../history/rename.js';
 import type { Requirement } from '../../history/requirement.js';
 import type { Body } from '../../hosts/node-api/message.js';
-import { groupByKey } from '../../support/collections.js';
 import { TX_ARGUMENT } from '../../system/clients/operation-builders.js';
 import { FLAWS, type Flaw } from '../../system/edge-kinds.js';
 import {
@@ -181,7 +180,7 @@ function listInvalidRequests(basis: EdgeBasis): InvalidRequest[] {
   const codes = requirement?.codes ?? [ERROR_CODES.notSupported.code];
   return basis.contacts.flatMap((at) => {
     const calls = listValidCalls(basis, at).filter((call) => buildFirstRequest(basis, call, 't') !== undefined);
-    const byType = groupByKey(calls, (call) => buildFirstRequest(basis, call, 't')!.type);
+    const byType = Map.groupBy(calls, (call) => buildFirstRequest(basis, call, 't')!.type);
     // A table of handlers must not take the properties of every object for types.
     const unknownTypes = requirement === undefined ? [] : ['nonsense', 'constructor'];
     return [
@@ -219,7 +218,7 @@ export function rejectInvalidRequests(basis: EdgeBasis): Edge[] {
   const hasKnownBalances = !isExact && findLedger(basis) && system.finalRead && !system.setup && !system.given;
   const isApart = ({ isImpossibleMove }: InvalidRequest) => Boolean(hasKnownBalances && isImpossibleMove);
   const all = listInvalidRequests(basis);
-  const byLevel = groupByKey(
+  const byLevel = Map.groupBy(
     all.filter((one) => !isApart(one) || one.requirement.level === 'must'),
     ({ requirement }) => requirement.level,
   );

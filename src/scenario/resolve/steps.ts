@@ -4,7 +4,6 @@ import { listReferences } from '../../history/references.js';
 import { traitsOf } from '../../history/traits.js';
 import { parseDuration } from '../../hosts/node-api/duration.js';
 import type { Body } from '../../hosts/node-api/message.js';
-import { getOrCreate } from '../../support/collections.js';
 import { joinWithOr } from '../../support/text/format-text.js';
 import { MIGRATION_FEATURE, type MigrationArguments } from '../../system/clients/migration.js';
 import { accountsInArguments } from '../../system/clients/operation.js';
@@ -308,7 +307,7 @@ function resolveArguments(
     if (names === undefined || value === undefined || listReferences([value]).length > 0) continue;
     const checked = (one: unknown, ...place: number[]): string => {
       const word = String(one);
-      const isKnown = names.length === 0 || getOrCreate(nameSets, names, () => new Set(names)).has(word);
+      const isKnown = names.length === 0 || nameSets.getOrInsertComputed(names, () => new Set(names)).has(word);
       if (isKnown) return word;
       const isSharded = noun === 'account' && Object.keys(groups).length > 1;
       const help = isSharded && {

@@ -3,7 +3,7 @@ import type { MessageSpec } from '../../history/header.js';
 import { sourceOfReference } from '../../history/references.js';
 import { toOwnFields } from '../../history/rename.js';
 import type { Body } from '../../hosts/node-api/message.js';
-import { addIfAbsent, getOrCreate } from '../../support/collections.js';
+import { addIfAbsent } from '../../support/collections.js';
 import type { ClientOperation, ClientProgram, SingleRequestOperation } from '../../system/clients/operation.js';
 import { TX_ARGUMENT } from '../../system/clients/operation-builders.js';
 import { recordSchema } from '../schema/definitions.js';
@@ -68,7 +68,7 @@ export function compileOperations(
     validateFieldSchema(source, reply, ['operations', name, 'reply']);
     const body = { type: 'object', ...reply };
     const earlier = Object.hasOwn(messages, replyType) ? messages[replyType] : undefined;
-    const sharing = getOrCreate(bodiesByReply, replyType, (): NonNullable<MessageSpec['byOperation']> => ({}));
+    const sharing = bodiesByReply.getOrInsertComputed(replyType, (): NonNullable<MessageSpec['byOperation']> => ({}));
     if (program === undefined) sharing[name] = { request, body };
     // Nodes may forward a request to each other, and return the reply.
     messages[request] = { says, from: 'any', to: 'node', body: {} };

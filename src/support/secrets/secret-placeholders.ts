@@ -8,7 +8,6 @@
  * It is replaced only where it stands as a password, unless a run has made sure that it is no such word (see declared-secrets.ts).
  */
 
-import { getOrCreate } from '../collections.js';
 import { parseWithExactNumbers, stringifyExactJson } from '../exact-numbers.js';
 import { currentMasker, listSecrets, quoteForRegExp, type Secret, WORD_OR_NUMBER } from './redact.js';
 
@@ -84,7 +83,7 @@ export function createPlaceholderWriter(vocabulary = ''): PlaceholderWriter {
   }
 
   function formatPlaceholder(label: string, value: string): string {
-    const values = getOrCreate(valuesByLabel, label, () => []);
+    const values = valuesByLabel.getOrInsertComputed(label, () => []);
     if (!values.includes(value)) values.push(value);
     const number = values.indexOf(value) + 1;
     return `${PLACEHOLDER_START}${label}${number === 1 ? '' : ` ${number}`}>`;

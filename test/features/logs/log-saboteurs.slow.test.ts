@@ -3,7 +3,6 @@ import { importOptionsOf } from '../../../src/app/import-options.js';
 import { MODEL_NAMES } from '../../../src/app/model-names.js';
 import { readJepsen } from '../../../src/features/logs/formats/jepsen/read.js';
 import { createLogSource } from '../../../src/history/logs/source.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import { LOG_WORKLOADS } from '../../support/history/log-workloads.js';
 import {
   correctServer,
@@ -39,7 +38,7 @@ const verdicts = new Map<string, string>();
 
 function verdictOf(operations: object[], model?: string): string {
   const text = JSON.stringify(operations);
-  return getOrCreate(verdicts, `${model} ${text}`, () => checkLog(text, model));
+  return verdicts.getOrInsertComputed(`${model} ${text}`, () => checkLog(text, model));
 }
 
 function checkLog(text: string, model: string | undefined): string {

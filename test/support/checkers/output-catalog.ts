@@ -1,5 +1,4 @@
 import { createHash, type Hash } from 'node:crypto';
-import { getOrCreate } from '../../../src/support/collections.js';
 
 /** Lines are of one kind if they begin alike, apart from their numbers. */
 const KIND_LENGTH = 48;
@@ -15,7 +14,7 @@ export function createOutputCatalog() {
     add(history: string, output: string): void {
       for (const line of output.trim().split(/\n\s*/)) {
         const kind = line.replace(/-?\d[\d, -]*/g, '#').slice(0, KIND_LENGTH);
-        const entry = getOrCreate(entries, kind, () => ({
+        const entry = entries.getOrInsertComputed(kind, () => ({
           count: 0,
           checksum: createHash('sha256'),
           example: `${line.slice(0, MAX_EXAMPLE_LENGTH)}  (${history})`,

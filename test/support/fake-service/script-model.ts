@@ -9,7 +9,6 @@ import type { ServiceModel } from '../../../src/features/services/observe/servic
 import type { TrafficExchange } from '../../../src/history/exchange.js';
 import { parseDuration } from '../../../src/hosts/node-api/duration.js';
 import { openSystemFile } from '../../../src/run/open-system.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 
 /** A service model whose traces come from a function, for testing the code that decides which scenarios a suite gets. */
 
@@ -19,7 +18,7 @@ const inputsByText = new Map<string, ScriptInputs>();
 /** `operations` is the text of that section of a system file. */
 export function createScriptInputs(operations: string, groups = '{db: {use: redis}}'): ScriptInputs {
   const text = `{name: shop, members: {command: shop, ports: [http], groups: ${groups}}, operations: {${operations}}}`;
-  return getOrCreate(inputsByText, text, () => parseScriptInputs(text));
+  return inputsByText.getOrInsertComputed(text, () => parseScriptInputs(text));
 }
 
 function parseScriptInputs(text: string): ScriptInputs {

@@ -1,7 +1,6 @@
 import type { UnmovedCounters } from '../../../src/features/clusters/adapter/api/adapter-protocol.js';
 import { diffStoredRows } from '../../../src/features/clusters/stores/store.js';
 import type { StoreChange, StoredRow } from '../../../src/history/trial-events.js';
-import { getOrCreate } from '../../../src/support/collections.js';
 import type { StoreCommand } from './program.js';
 
 /** The key-value store of a fake service, with the hooks by which trials save, read and restore it. */
@@ -80,7 +79,7 @@ export function createFakeStore(now: () => number) {
   return {
     /** The same command object takes effect only once, like a request with a deduplication token. */
     execute: (command: StoreCommand) =>
-      getOrCreate(results, command, () => {
+      results.getOrInsertComputed(command, () => {
         command.commits?.forEach(apply);
         return command.isPending ? 0 : (apply(command) as number);
       }),

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../../src/support/collections.js';
 import { addExact, type ExactNumber, subtractExact } from '../../../../src/support/exact-numbers.js';
 import { firstAbove } from '../../../../src/support/numbers.js';
 import type { ReadCall } from '../../../evidence/bank/calls.js';
@@ -40,7 +39,7 @@ export function createCutEnumerator(
   const hashOf = createAmountHash(chains.flat()[0]?.call.unit ?? 1);
   const sumsByAccount = new Map<string, ExactNumber[][]>();
   const sumsOf = (account: string) =>
-    getOrCreate(sumsByAccount, account, () =>
+    sumsByAccount.getOrInsertComputed(account, () =>
       chains.map((chain) => {
         let sum: ExactNumber = 0;
         return [0, ...chain.map(({ call }) => (sum = addExact(sum, changeBy(call, account))))];

@@ -1,6 +1,5 @@
 import { HARNESS } from '../../../../src/history/event.js';
 import type { History } from '../../../../src/history/history.js';
-import { getOrCreate, groupByKey } from '../../../../src/support/collections.js';
 import { type BankCall, openBankOf, type ReadCall, type TransferCall } from '../../../evidence/bank/calls.js';
 import { clientOperationsOf } from '../../../evidence/calls/operations.js';
 import { guessSerialOrder, replyEventOf } from '../serial-order.js';
@@ -56,7 +55,7 @@ export function readLedgerSessions(history: History, chaining: Chaining): Ledger
   const chainKeys = new Map<SessionTransfer, unknown>();
   const reads = new Array<SessionRead>(indexes.size);
   for (const call of calls) {
-    const session = getOrCreate(sessions, call.session, createSession);
+    const session = sessions.getOrInsertComputed(call.session, createSession);
     if (isRead(call)) {
       const { lastRead: previous, lastReadAt, lastTransfer } = session;
       reads[indexes.get(call)!] = { call, previous, previousAtNode: lastReadAt.get(call.node) ?? -1, lastTransfer };
@@ -75,7 +74,7 @@ export function readLedgerSessions(history: History, chaining: Chaining): Ledger
       if (call.is === 'in-doubt' && own === session) sessions.delete(call.session);
     }
   }
-  const chains = [...groupByKey([...chainKeys.keys()], (transfer) => chainKeys.get(transfer)).values()];
+  const chains = [...Map.groupBy([...chainKeys.keys()], (transfer) => chainKeys.get(transfer)).values()];
   const serialOrder = chaining === 'all' ? guessSerialOrder(history) : undefined;
   const ranks = new Map(serialOrder?.map((call, rank) => [call, rank]));
   const rankOf = ({ call }: SessionTransfer) => ranks.get(call) ?? replyEventOf(history, call);

@@ -1,5 +1,4 @@
 import type { History } from '../../../../src/history/history.js';
-import { getOrCreate } from '../../../../src/support/collections.js';
 import { firstAbove } from '../../../../src/support/numbers.js';
 import type { Findings, TimeBudget } from '../../../base/checker.js';
 import { createFindings, type Explanation, type FindingsBuilder } from '../../../base/findings.js';
@@ -34,7 +33,7 @@ const MAX_REPLAYED_BALANCES = 2e8;
  * evidence cannot cause a pass. Without evidence, the order is searched for.
  */
 export function checkOpenBankOrder(history: History, timeLimit?: TimeBudget): Findings {
-  return getOrCreate(findingsByLimitOf(history), timeLimit, () => decideOrder(history, timeLimit));
+  return findingsByLimitOf(history).getOrInsertComputed(timeLimit, () => decideOrder(history, timeLimit));
 }
 
 /** The checks of weaker properties ask too, and the search runs only once. */

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../../src/support/collections.js';
 import type { LinearizationFailure } from '../model.js';
 import type { PartitionSearch, SearchProgress } from '../partition.js';
 import { applyMove, pushMovesToTry, type SearchSpace, startFromState } from './space.js';
@@ -116,7 +115,7 @@ export function* searchByPosition<State, Op>(
   const levels = new Map<number, { visited: VisitedSet; paths: (PathNode | undefined)[] }>();
   const frontier: Frontier<State, Op> = { space, furthest: 0, states: [] };
   const createLevel = () => ({ visited: createVisitedSet(next.words.length, meter, width), paths: [] });
-  const levelOfNext = () => getOrCreate(levels, next.words[POSITION], createLevel);
+  const levelOfNext = () => levels.getOrInsertComputed(next.words[POSITION], createLevel);
   const moves: number[] = [];
 
   function expandCurrent(previous: PathNode | undefined): void {

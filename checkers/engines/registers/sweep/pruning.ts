@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../../src/support/collections.js';
 import { countInvokedBy, NEVER, NO_VALUE } from '../graph.js';
 import { isTurnOver } from '../meter.js';
 import {
@@ -66,8 +65,8 @@ export function* pruneOrders(
   const groups = new Map<number, Map<bigint, KeptOrder[]>>();
   const kept: PartialOrder[] = [];
   for (const { order } of ranked) {
-    const withValue = getOrCreate(groups, order.value, () => new Map<bigint, KeptOrder[]>());
-    const rivals = getOrCreate(withValue, order.placed & mustMatch, (): KeptOrder[] => []);
+    const withValue = groups.getOrInsertComputed(order.value, () => new Map<bigint, KeptOrder[]>());
+    const rivals = withValue.getOrInsertComputed(order.placed & mustMatch, (): KeptOrder[] => []);
     meter.steps += rivals.length >> 3;
     if (isTurnOver(meter)) yield;
     if (rivals.some((rival) => dominates(rival, order, sets))) continue;

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../../src/support/collections.js';
 import type { SearchBudget } from '../../../base/search-budget.js';
 import { type DependencyGraph, EDGE_TYPE } from '../graph/dependency-graph.js';
 import { type ClientOrder, clientOrderOf, ISOLATION_LEVELS, type IsolationLevel, type LevelFamily } from '../levels.js';
@@ -57,14 +56,14 @@ export function findOrderForLevel(analysis: KnownOrderAnalysis, level: Isolation
 
 function serialOrderOf(analysis: KnownOrderAnalysis, orderMask: number): TopologicalSort {
   const { serialOrders, graph, index, budget } = analysis;
-  return getOrCreate(serialOrders, orderMask, () =>
+  return serialOrders.getOrInsertComputed(orderMask, () =>
     sortTransactions(graph, DATA_DEPENDENCIES | orderMask, index, budget),
   );
 }
 
 export function cyclicCoreOf(analysis: KnownOrderAnalysis, orderMask: number): CyclicCore {
   const { cores, graph, index, budget } = analysis;
-  return getOrCreate(cores, orderMask, () =>
+  return cores.getOrInsertComputed(orderMask, () =>
     buildCyclicCore(graph, DATA_DEPENDENCIES | orderMask, index, serialOrderOf(analysis, orderMask), budget),
   );
 }
@@ -73,7 +72,7 @@ export function cyclicCoreOf(analysis: KnownOrderAnalysis, orderMask: number): C
 export function missedWritesOf(analysis: KnownOrderAnalysis, family: LevelFamily, orderMask: number): MissedWrite[] {
   if (family !== 'read-atomic' && family !== 'causal') return [];
   const { missedWrites, index, budget } = analysis;
-  return getOrCreate(missedWrites, `${family} ${orderMask}`, () => {
+  return missedWrites.getOrInsertComputed(`${family} ${orderMask}`, () => {
     const core = cyclicCoreOf(analysis, orderMask);
     return family === 'causal'
       ? findCausalViolations(core, index, budget)

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../../src/support/collections.js';
 import { leastStampOf } from './ignored-clocks.js';
 import { type ClockLine, hasClock, isTick } from './lines.js';
 import type { ClockStyle } from './styles.js';
@@ -39,7 +38,7 @@ export function findClockProblems(lines: readonly ClockLine[], style: ClockStyle
   }
 
   function raise(bound: Bound): void {
-    const timeline = getOrCreate(timelines, bound.cause.owner, () => [bound]);
+    const timeline = timelines.getOrInsertComputed(bound.cause.owner, () => [bound]);
     const { min, tick = 0 } = timeline.at(-1)!;
     if (bound.min >= min + tick) timeline.push(bound);
   }

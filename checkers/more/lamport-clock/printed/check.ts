@@ -1,5 +1,4 @@
 import type { History } from '../../../../src/history/history.js';
-import { groupByKey } from '../../../../src/support/collections.js';
 import type { Findings } from '../../../base/checker.js';
 import { createFindings, type FindingsBuilder, step } from '../../../base/findings.js';
 import { countWipes } from '../../../evidence/members/member-events.js';
@@ -78,7 +77,7 @@ function reportProblems(findings: FindingsBuilder, lines: readonly ClockLine[], 
 function checkRestarts({ history, violation }: FindingsBuilder, lines: readonly ClockLine[], mayRepeat: boolean): void {
   const wipes = countWipes(history);
   const sends = lines.filter(({ kind }) => kind === 'send');
-  for (const own of groupByKey(sends, ({ member, life }) => `${member} ${wipes.count(member, life)}`).values()) {
+  for (const own of Map.groupBy(sends, ({ member, life }) => `${member} ${wipes.count(member, life)}`).values()) {
     let [highest] = own;
     for (const [i, line] of own.entries()) {
       if (i > 0 && line.life > own[i - 1].life && line.clock + Number(mayRepeat) <= highest.clock)

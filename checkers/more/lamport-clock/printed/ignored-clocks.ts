@@ -6,7 +6,6 @@
  * follows the handling of the message: the clock has counted the receipt, or the line is its reply, or it follows any sleep.
  */
 
-import { groupByKey } from '../../../../src/support/collections.js';
 import { type ClockLine, isTick, MAX_STALL } from './lines.js';
 import { gainOf, MIN_SAMPLE } from './styles.js';
 
@@ -25,7 +24,7 @@ export function findIgnoredClocks(lines: readonly ClockLine[]) {
   const isOwnTick = ({ previous, sameClock }: ClockLine) => previous?.kind === 'send' && sameClock.length === 1;
   const receiptsTick = receipts.every((receipt) => gainOf(receipt) > 0) && receipts.some(isOwnTick);
 
-  return [...groupByKey(lines.filter(isTick), ({ owner }) => owner).values()].flatMap((own) => {
+  return [...Map.groupBy(lines.filter(isTick), ({ owner }) => owner).values()].flatMap((own) => {
     const isCounter = countsReceipts(own);
     /** The receipts whose timestamps the member's clock has not been seen to pass. */
     let ahead: ClockLine[] = [];

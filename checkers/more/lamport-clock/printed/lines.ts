@@ -1,5 +1,4 @@
 import type { History } from '../../../../src/history/history.js';
-import { getOrCreate, groupByKey } from '../../../../src/support/collections.js';
 import { firstAbove, sum } from '../../../../src/support/numbers.js';
 import { requestsByServerOf } from '../../../evidence/availability/node-answers.js';
 import { clientOperationsOf } from '../../../evidence/calls/operations.js';
@@ -62,7 +61,7 @@ export function readClockLines(history: History): ClockLine[] {
   for (const line of all)
     if (line.kind === 'recv') line.send = lines.get(laterSends.get(line.row) ?? history.ref[line.row]);
   pairByClock(all);
-  for (const own of groupByKey(all.filter(hasClock), ({ owner }) => owner).values()) relateLines(history, own);
+  for (const own of Map.groupBy(all.filter(hasClock), ({ owner }) => owner).values()) relateLines(history, own);
   measureLateness(history, all);
   return all;
 }
@@ -74,7 +73,7 @@ export const hasClock = ({ clock }: ClockLine): boolean => !Number.isNaN(clock);
 function pairByClock(lines: readonly ClockLine[]): void {
   const byClock = (a: ClockLine, b: ClockLine) => a.clock - b.clock || a.row - b.row;
   const unnamed = lines.filter(({ send, body }) => send !== undefined && body!.id === undefined);
-  const links = groupByKey(unnamed, ({ owner, send }) => `${owner} ${send!.owner} ${send!.body!.type}`);
+  const links = Map.groupBy(unnamed, ({ owner, send }) => `${owner} ${send!.owner} ${send!.body!.type}`);
   for (const receipts of links.values()) {
     const sends = receipts.map(({ send }) => send!).sort(byClock);
     for (const [i, receipt] of receipts.sort(byClock).entries()) receipt.send = sends[i];
@@ -83,14 +82,14 @@ function pairByClock(lines: readonly ClockLine[]): void {
 }
 
 function relateLines({ header: { spec, nodes } }: History, own: readonly ClockLine[]): void {
-  const byClock = groupByKey(own, ({ clock }) => clock);
+  const byClock = Map.groupBy(own, ({ clock }) => clock);
   const broadcasts = new Map<string, ClockLine[]>();
   for (const [i, line] of own.entries()) {
     line.previous = own[i - 1];
     line.sameClock = byClock.get(line.clock)!;
     if (line.kind !== 'send') continue;
     const { type, to } = line.body!;
-    const open = getOrCreate(broadcasts, `${type} ${line.clock}`, () => []);
+    const open = broadcasts.getOrInsertComputed(`${type} ${line.clock}`, () => []);
     const hasRoom = to === undefined ? open.length < nodes.length - 1 : open.every(({ body }) => body!.to !== to);
     if (hasRoom && spec.lamportClock!.broadcast !== 'own-ticks') line.broadcast = open;
     line.broadcast.push(line);
@@ -100,7 +99,7 @@ function relateLines({ header: { spec, nodes } }: History, own: readonly ClockLi
 /** The program sleeps before a type of message if its line ever follows a silence. Other work shortens those, so the longest counts. */
 function measureLateness(history: History, lines: readonly ClockLine[]): void {
   const { invoke } = clientOperationsOf(history);
-  const sends = [...groupByKey(lines, ({ member }) => member)].flatMap(([member, own]) => {
+  const sends = [...Map.groupBy(lines, ({ member }) => member)].flatMap(([member, own]) => {
     const rows = (requestsByServerOf(history).get(member) ?? []).map((i) => invoke[i]);
     const requests = rows.map((row) => ({ row, time: history.time[row], line: undefined }));
     const work = [...requests, ...own.map((line) => ({ row: line.row, time: line.time, line }))];

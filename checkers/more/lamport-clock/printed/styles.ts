@@ -1,4 +1,3 @@
-import { groupByKey } from '../../../../src/support/collections.js';
 import { firstAbove } from '../../../../src/support/numbers.js';
 import { type ClockLine, hasClock, isTick, MAX_STALL } from './lines.js';
 
@@ -96,7 +95,7 @@ export function mayLackMax(lines: readonly ClockLine[], { send, recv, hasRaces }
   const clockOf = ({ kind, clock }: ClockLine) => (isQuoted && kind === 'recv' ? 0 : clock + Number(early.has(kind)));
   // Two delayed messages that cross each seem one tick ahead.
   const slack = Number(send === 'current' && lines.length <= MIN_SAMPLE);
-  const members = [...groupByKey(lines, ({ owner }) => owner).values()];
+  const members = [...Map.groupBy(lines, ({ owner }) => owner).values()];
   const isAhead = (line: ClockLine, count: number) => line.send && clockOf(line.send) > count + slack;
   // Separate messages that show the same current clock look like one broadcast.
   const mayTick = (line: ClockLine) => isTick(line) || (send === 'current' && line.time > line.broadcast[0].time);

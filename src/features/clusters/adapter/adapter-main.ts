@@ -6,7 +6,6 @@ import { stripVTControlCharacters } from 'node:util';
 import { parseExactJson } from '../../../history/json/exact-json.js';
 import type { Message } from '../../../hosts/node-api/message.js';
 import { MAX_DEPTH, MAX_PAYLOAD, scanPayload } from '../../../hosts/payload.js';
-import { getOrCreate } from '../../../support/collections.js';
 import { stringifyExactJson } from '../../../support/exact-numbers.js';
 import { importModuleFile } from '../../../support/typescript/user-modules.js';
 import { assertOrThrow, locateFailedAssertion } from '../../../support/user-code/assertion-errors.js';
@@ -170,7 +169,7 @@ const handlers = new Map<string, ReturnType<typeof createRequestHandler>>();
 async function serveRequest(adapter: Adapter, { src, dest, body: { msg_id, ...request } }: Message): Promise<void> {
   if (isNode && trials !== undefined) await trials.catchUp();
   const member = cluster.members.find(({ name }) => name === dest)!;
-  const handle = getOrCreate(handlers, dest, () => createRequestHandler(adapter, { ...options, member }));
+  const handle = handlers.getOrInsertComputed(dest, () => createRequestHandler(adapter, { ...options, member }));
   const reply = request.type === 'init' ? { type: 'init_ok' } : await handle(src, request);
   if (reply?.type === 'error' && 'text' in reply) reviewError(String(reply.text));
   if (reply === undefined) return;

@@ -3,7 +3,6 @@ import { WHOLE_RESULT } from '../../../history/event.js';
 import { isUpdate } from '../../../history/updates.js';
 import { hasRules } from '../../../run/open-system.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { groupByKey } from '../../../support/collections.js';
 import { ADAPTER_SHARE_OF_TIMEOUT } from '../adapter/api/adapter-protocol.js';
 import type { MemberNeeds } from '../outside/outside-system.js';
 import { findRequestConventions } from '../supervision/request-conventions.js';
@@ -32,7 +31,7 @@ export function findAdapterNeeds(
 
 /** An adapter sees only the type of a request. That type changes nothing if no operation that uses it does. */
 function declareReadOnlyRequests({ operations }: Scenario['definition']): Record<string, boolean> {
-  const byType = groupByKey(Object.entries(operations), ([name, { requestType = name }]) => requestType);
+  const byType = Map.groupBy(Object.entries(operations), ([name, { requestType = name }]) => requestType);
   const declared = [...byType].filter(([, users]) => users.some(([, { readOnly }]) => readOnly !== undefined));
   return Object.fromEntries(
     declared.map(([type, users]) => [type, users.every(([name, { readOnly }]) => !isUpdate({ do: name }, readOnly))]),

@@ -1,6 +1,5 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { LostReply } from '../../../history/lost-replies.js';
-import { getOrCreate } from '../../../support/collections.js';
 import type { StreamNetwork } from '../../simulators/network/stream-network.js';
 import { ALL_CLIENTS, type MemberReplyLoss } from '../faults/lose-reply.js';
 
@@ -23,7 +22,7 @@ export function createReplyLosses(
 ): ReplyLosses {
   const states = new Map<string, { hits: number; ends: (() => void)[] }>();
   const stateOf = (member: string, options: MemberReplyLoss) =>
-    getOrCreate(states, JSON.stringify([member, options]), () => ({ hits: 0, ends: [] }));
+    states.getOrInsertComputed(JSON.stringify([member, options]), () => ({ hits: 0, ends: [] }));
   return {
     begin(member, options) {
       const state = stateOf(member, options);

@@ -4,7 +4,6 @@ import { delimiter, resolve } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { type FaultKind, listFaultKinds } from '../../../history/fault-kinds.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { getOrCreate } from '../../../support/collections.js';
 import { utilityOptions } from '../../../support/processes/child-processes.js';
 import { searchPathFolders, whyNotRunnable } from '../../../support/processes/executable-check.js';
 import { inheritForMember } from '../../../support/processes/inherited-variables.js';
@@ -23,7 +22,7 @@ import { membersOf } from './section.js';
 
 /** Returns the PATH of a cluster's programs. Debian has servers and `ip` in folders that only root searches. */
 export function memberSearchPath(definition?: SetupPlace): string {
-  const own = definition ? getOrCreate(ownFolders, definition.members, () => findOwnFolders(definition)) : [];
+  const own = definition ? ownFolders.getOrInsertComputed(definition.members, () => findOwnFolders(definition)) : [];
   const inherited = searchPathFolders(process.env).map((folder) => resolve(folder));
   return [...own, ...inherited, '/usr/local/sbin', '/usr/sbin', '/sbin'].join(delimiter);
 }

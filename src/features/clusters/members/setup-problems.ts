@@ -1,7 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { convertPathToPattern, globSync } from 'tinyglobby';
-import { groupByKey } from '../../../support/collections.js';
 import { NOT_ON_PATH, whyNotRunnable } from '../../../support/processes/executable-check.js';
 import { didYouMean } from '../../../support/text/did-you-mean.js';
 import { joinWithAnd } from '../../../support/text/format-text.js';
@@ -129,7 +128,7 @@ function describeOwnFile({ folder }: SetupPlace, { name }: CommandInput, path: S
 
 /** A line gets one error. */
 function mergeByPath(problems: readonly SetupProblem[]): SetupProblem[] {
-  return [...groupByKey(problems, ({ path }) => path.join('\n')).values()].map((all) => ({
+  return [...Map.groupBy(problems, ({ path }) => path.join('\n')).values()].map((all) => ({
     ...all[0],
     message: joinWithAnd([...new Set(all.map(({ message }) => message))]),
   }));

@@ -2,7 +2,6 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { readdir, readlink } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readRunQueueWait } from '../../../hosts/process/lag-meter.js';
-import { groupByKey } from '../../../support/collections.js';
 import { readUtilityOutput } from '../../../support/processes/child-processes.js';
 
 interface ProcessEntry {
@@ -35,14 +34,14 @@ async function scanAfterPause(): Promise<ReadonlyMap<number, ProcessEntry[]>> {
   await sleep(Math.max(0, earliestScanAt - performance.now()));
   nextScan = undefined;
   const processes = process.platform === 'linux' ? listProcesses() : await listWithPs();
-  const children = groupByKey(processes, ({ parent }) => parent);
+  const children = Map.groupBy(processes, ({ parent }) => parent);
   earliestScanAt = performance.now() + MIN_PAUSE_MS;
   return children;
 }
 
 function listLinuxDescendants(roots: readonly number[]): number[] {
   if (process.platform !== 'linux') return [];
-  const children = groupByKey(listProcesses(), ({ parent }) => parent);
+  const children = Map.groupBy(listProcesses(), ({ parent }) => parent);
   return roots.flatMap((root) => collectDescendants(root, children));
 }
 

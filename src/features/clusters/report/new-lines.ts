@@ -9,7 +9,6 @@ import { isMessageLoss } from '../../../history/lost-replies.js';
 import { KILL_MARKER } from '../../../history/member-losses.js';
 import { faultSpansOf } from '../../../report/explanation/faults.js';
 import { cleanLogLine, LOG_ROUNDING_NS, type NodeLog, startsMessage } from '../../../report/node-log.js';
-import { getOrCreate } from '../../../support/collections.js';
 
 /** The first occurrence of a line, which stands for the later ones. */
 export interface NewLine {
@@ -38,7 +37,7 @@ export function findNewLines(history: History, logs: readonly NodeLog[], end = I
       const shape = text.slice(0, MAX_COMPARED_LENGTH).replace(/[\w-]+/g, (word) => (/\d/.test(word) ? '0' : word));
       if (time < start - LOG_ROUNDING_NS) usual.add(shape);
       else {
-        const line = getOrCreate(found, `${member} ${shape}`, () => ({
+        const line = found.getOrInsertComputed(`${member} ${shape}`, () => ({
           member,
           shape,
           text,

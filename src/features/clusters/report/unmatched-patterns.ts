@@ -4,7 +4,6 @@ import { trafficOfRun } from '../../../app/reports/node-logs.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/exchange.js';
 import type { RunResult } from '../../../run/result.js';
-import { groupByKey } from '../../../support/collections.js';
 import { editDistance } from '../../../support/text/did-you-mean.js';
 import type { MessagePattern } from '../../../system/faults/fault.js';
 import { listWirePatterns } from '../capture/run-tap.js';
@@ -49,7 +48,7 @@ export function describeUnmatchedPattern(
     wire?.from?.includes(one.from) !== false && wire?.to?.includes(one.to) !== false;
   if (requests.some((one) => hasEnds(one) && matchesExchange(message, one))) return undefined;
   const nameOf = (machine: string) => (machine === ADAPTER_NAME ? ALL_CLIENTS : machine);
-  const kinds = groupByKey(requests, (one) => `"${one.message}" from ${nameOf(one.from)} to ${nameOf(one.to)}`);
+  const kinds = Map.groupBy(requests, (one) => `"${one.message}" from ${nameOf(one.from)} to ${nameOf(one.to)}`);
   // A pattern is only the start of a request.
   const distanceTo = (text = '') => editDistance(message.toUpperCase(), text.slice(0, message.length).toUpperCase());
   const rate = (one: TrafficExchange) =>

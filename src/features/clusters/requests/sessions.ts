@@ -13,7 +13,6 @@
 import { appendFileSync, closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { GIVEN_CLIENT } from '../../../history/event.js';
 import { parseExactJson } from '../../../history/json/exact-json.js';
-import { getOrCreate } from '../../../support/collections.js';
 import type { StateCall } from '../adapter/api/adapter-protocol.js';
 import type { SessionCookie } from './cookies.js';
 
@@ -56,7 +55,7 @@ export function createRequestSessions(journalFile?: string): RequestSessions {
         [`${cookie.name};${cookie.path}`]: cookie,
       });
     } else if ('operation' in change)
-      getOrCreate(state.resultsByUser, change.user, () => new Map()).set(change.operation, change.result);
+      state.resultsByUser.getOrInsertComputed(change.user, () => new Map()).set(change.operation, change.result);
     else if (change.hook === 'save-state') saved = structuredClone(state);
     else if (change.hook === 'restore-state') state = structuredClone(saved);
     else if (change.hook === 'mark-state') marks.push(structuredClone(state));

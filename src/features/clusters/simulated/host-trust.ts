@@ -2,7 +2,6 @@
  * Makes simulated machines trust the certificates for `hosts`. Most runtimes take an authority from a variable. Java and some
  * SDKs read a bundle of their own instead, so the link opens ours in its place. No public host can be reached anyway.
  */
-import { getOrCreate } from '../../../support/collections.js';
 import type { NativeServer } from '../../simulators/native/program.js';
 import { findGroupWithHosts, type MemberGroupSection, type MembersSection, TLS_FILES } from '../adapter/api/members.js';
 import { formatJavaTrustStore, issueAuthorityCertificate, issueHostCertificate } from './certificates.js';
@@ -31,7 +30,7 @@ const byHosts = new Map<string, HostTrust>();
 /** Returns what a machine of `group` gets, which is nothing unless some group has `hosts`. */
 export function describeHostTrust(members: MembersSection, { hosts = [] }: MemberGroupSection = members): HostTrust {
   if (findGroupWithHosts(members) === undefined) return {};
-  return getOrCreate(byHosts, hosts.join(), () => {
+  return byHosts.getOrInsertComputed(hosts.join(), () => {
     const authority = issueAuthorityCertificate();
     const own = hosts.length > 0 && issueHostCertificate(hosts);
     return {

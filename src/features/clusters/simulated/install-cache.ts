@@ -11,7 +11,6 @@ import { cpus, release } from 'node:os';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { EPOCH_SECONDS } from '../../../hosts/sim/clock.js';
-import { getOrCreate } from '../../../support/collections.js';
 import {
   fillCacheFolder,
   findCacheRoot,
@@ -77,7 +76,8 @@ export function keepResult<Result extends object>(
   const seen = new Map<string, HostInput>();
   const result = simulate({
     onLookup(reported, use) {
-      for (const path of listHostPaths(reported)) getOrCreate(seen, `${use} ${path}`, () => inspectInput(path, use));
+      for (const path of listHostPaths(reported))
+        seen.getOrInsertComputed(`${use} ${path}`, () => inspectInput(path, use));
     },
   });
   const inputs = [...seen.values()];

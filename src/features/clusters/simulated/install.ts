@@ -6,7 +6,6 @@ import { EPOCH_SECONDS } from '../../../hosts/sim/clock.js';
 import type { SimulatedDisk } from '../../../hosts/sim/disk.js';
 import type { FileData, FrozenContents } from '../../../hosts/sim/disk-contents.js';
 import { withActivity } from '../../../support/activity.js';
-import { getOrCreate } from '../../../support/collections.js';
 import { createCommandMemo, openCacheEntry, withCacheLock } from '../../../support/files/command-cache.js';
 import { createMachineSimulator } from '../../simulators/machine-simulator.js';
 import { copyInstallLeftovers, type Leftovers, leftoversOf } from '../../simulators/native/leftovers.js';
@@ -58,8 +57,8 @@ export function findInstallation(setup: MemberSetup, timeout: number): Installat
     expandMemberVariables(group, scope),
     epoch,
   ]);
-  const ofGroup = getOrCreate(installed(), group, () => new Map());
-  const results = getOrCreate(ofGroup, name, () => new Map<string, Installation<FrozenContents>>());
+  const ofGroup = installed().getOrInsertComputed(group, () => new Map());
+  const results = ofGroup.getOrInsertComputed(name, () => new Map<string, Installation<FrozenContents>>());
   if (!results.has(key)) {
     const result = installOnce([plan.folder, plan.members, name, key], () =>
       keepResult(

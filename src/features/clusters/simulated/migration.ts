@@ -1,7 +1,6 @@
 import type { FileData, FrozenContents } from '../../../hosts/sim/disk-contents.js';
 import { splitStamp } from '../../../hosts/sim/stamped-log.js';
 import { withActivity } from '../../../support/activity.js';
-import { getOrCreate } from '../../../support/collections.js';
 import { createCommandMemo } from '../../../support/files/command-cache.js';
 import { createMachineSimulator, type MachineSimulator } from '../../simulators/machine-simulator.js';
 import { leftoversOf } from '../../simulators/native/leftovers.js';
@@ -41,7 +40,10 @@ export function migrateOnce(
   layout: NetworkLayout,
 ): MigrationResult<FrozenContents> | string {
   const { plan, scope, epoch } = setups[0]!;
-  const results = getOrCreate(migrated(), plan.members, () => new Map<string, MigrationResult<FrozenContents>>());
+  const results = migrated().getOrInsertComputed(
+    plan.members,
+    () => new Map<string, MigrationResult<FrozenContents>>(),
+  );
   const key = JSON.stringify([scope.cluster, epoch]);
   if (results.has(key)) return results.get(key)!;
   const result = installOnce([plan.folder, plan.members, key], () =>

@@ -1,6 +1,5 @@
 import { delimiter, dirname } from 'node:path';
 import type { AdapterSimulator } from '../../../history/header.js';
-import { getOrCreate } from '../../../support/collections.js';
 import { compiledEntry } from '../../../support/package-root.js';
 import { locateExecutable } from '../../../support/processes/executable-check.js';
 import { inheritForMember } from '../../../support/processes/inherited-variables.js';
@@ -66,7 +65,7 @@ export function createMemberProgram(
   const command = expandMemberCommand(template, scope);
   const searchPath = memberSearchPath(plan);
   const found = locateExecutable(firstWordOf(command), { PATH: searchPath });
-  const managed = found && getOrCreate(shimTargets, found, () => resolveShim(found));
+  const managed = found && shimTargets.getOrInsertComputed(found, () => resolveShim(found));
   const PATH = managed ? `${dirname(managed)}${delimiter}${searchPath}` : searchPath;
   const program = {
     argv: ['/bin/sh', '-c', template === group.command ? awaitProgramOnStop(replaceShellAfterCd(command)) : command],

@@ -4,7 +4,6 @@
  * as 20,000,001, which resembles no other value.
  */
 
-import { groupByKey } from '../../../support/collections.js';
 import { MYSQL_OWN_SCHEMAS, type MysqlTable, quoteMysqlName } from './mysql-tables.js';
 import { StoreError, startOfIdRange } from './store.js';
 
@@ -29,7 +28,7 @@ export async function listMysqlTables(query: MysqlQuery): Promise<Map<string, My
     [string, string, string, string, string]
   >(`SELECT table_schema, table_name, column_name, data_type, column_key
     FROM information_schema.columns WHERE ${IS_USER_SCHEMA} AND extra NOT LIKE '% GENERATED%' ORDER BY ordinal_position`);
-  const byTable = groupByKey(all, ([database, table]) => quoteMysqlName(database, table));
+  const byTable = Map.groupBy(all, ([database, table]) => quoteMysqlName(database, table));
   return new Map(
     names.map(([database, name]) => {
       const id = quoteMysqlName(database, name);

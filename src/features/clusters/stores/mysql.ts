@@ -9,7 +9,6 @@
 import { createRequire } from 'node:module';
 import type { Connection } from 'mysql2/promise';
 import type { StoreChange } from '../../../history/trial-events.js';
-import { getOrCreate } from '../../../support/collections.js';
 import {
   guardMysqlTriggers,
   listAutoIncrements,
@@ -153,7 +152,7 @@ async function followSchema(query: MysqlQuery, saved: SavedTables): Promise<void
       );
   if (tables.size > saved.size) await guardMysqlTriggers(query);
   for (const [id, table] of tables)
-    getOrCreate(saved, id, () => ({
+    saved.getOrInsertComputed(id, () => ({
       table,
       queries: createTableQueries(table, 1),
       digests: new Map(),
@@ -195,7 +194,7 @@ async function copyTables(query: MysqlQuery, savedTables: SavedTables): Promise<
   for (const { saved, buckets, digests } of await beginAndFindChanges(query, savedTables, 'REPEATABLE READ')) {
     saved.digests = digests;
     for (const [bucket, ...row] of await query<MysqlRow>(saved.queries.select(buckets))) {
-      getOrCreate(saved.rows, bucket!, () => []).push(row);
+      saved.rows.getOrInsertComputed(bucket!, () => []).push(row);
       size += row.join().length;
     }
     requireWithinLimit(size, MAX_SAVED_BYTES, 'bytes');

@@ -6,7 +6,6 @@
  * module remembers the other. Switching swaps them, and therefore neither range hands out an ID twice.
  */
 
-import { groupByKey } from '../../../support/collections.js';
 import { type PostgresQuery, queryDatabases } from './postgres-connections.js';
 import { type SavePoint, startOfIdRange } from './store.js';
 
@@ -80,7 +79,7 @@ export function createSequenceMover(query: PostgresQuery) {
    * behind that. So the next move continues where the sequence was.
    */
   async function rememberPositions(): Promise<void> {
-    for (const [database, own] of groupByKey(moved, (one) => one.database)) {
+    for (const [database, own] of Map.groupBy(moved, (one) => one.database)) {
       const relations = own.map(({ relation }) => relation);
       const values = await query<{ relation: number; last: string | null }>(database, 'lastValues', relations);
       for (const { relation, last } of values) noteReached({ database, relation }, last);

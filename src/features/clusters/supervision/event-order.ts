@@ -1,6 +1,5 @@
 import type { Header } from '../../../history/header.js';
 import { createMessageMatcher } from '../../../history/member-messages.js';
-import { getOrCreate } from '../../../support/collections.js';
 import type { PendingEvent } from './member-events.js';
 
 /**
@@ -26,7 +25,7 @@ export function createEventOrder(header: Pick<Header, 'nodes' | 'spec'>) {
 
   return (events: readonly PendingEvent[]): PendingEvent[] => {
     const overdue = new Set([...queues.values()].flat());
-    for (const event of events) getOrCreate(queues, event.member, () => []).push(event);
+    for (const event of events) queues.getOrInsertComputed(event.member, () => []).push(event);
     const ordered: PendingEvent[] = [];
     for (;;) {
       if ([...queues.values()].some((queue) => advance(queue, ordered))) continue;

@@ -1,5 +1,4 @@
 import type { OperatorStep } from '../../../history/operator-steps.js';
-import { getOrCreate } from '../../../support/collections.js';
 import type { FailoverHost, PrimaryChange } from '../members/member-host.js';
 
 /**
@@ -81,7 +80,7 @@ export function createFailovers(
 
   return {
     begin(group, members, task) {
-      const state = getOrCreate(groups, group, () => ({ primary: 0, tasks: [] }));
+      const state = groups.getOrInsertComputed(group, () => ({ primary: 0, tasks: [] }));
       if (state.tasks.push(task) === 1) switchPrimary(group, members);
       else task.begun();
     },

@@ -1,5 +1,4 @@
 import type { RunContext } from '../../../run/runner/run-context.js';
-import { groupByKey } from '../../../support/collections.js';
 import type { AdapterCall, AdapterReply } from '../adapter/api/adapter-protocol.js';
 import { memberTimeoutOf, readyPatternOf } from '../adapter/api/members.js';
 import { listTerminalMembers, planMembers } from '../members/cluster-layout.js';
@@ -191,7 +190,7 @@ export function createMemberReadiness(run: RunContext, host: MemberHost, ports: 
 
   /** The last error may have a passing cause, such as a stall. */
   function formatUsualError(errors: readonly string[]): string {
-    const [usual] = [...groupByKey(errors, String)].find(([, { length }]) => 2 * length > errors.length) ?? [];
+    const [usual] = [...Map.groupBy(errors, String)].find(([, { length }]) => 2 * length > errors.length) ?? [];
     const isNew = usual !== undefined && usual !== errors.at(-1);
     return isNew ? `. Most attempts failed ${usual}` : '';
   }

@@ -1,5 +1,5 @@
 import type { TrafficExchange } from '../../../history/exchange.js';
-import { addIfAbsent, getOrCreate } from '../../../support/collections.js';
+import { addIfAbsent } from '../../../support/collections.js';
 import type { WireMessage } from '../../simulators/network/wire.js';
 import { type MembersPlan, memberTimeoutOf } from '../adapter/api/members.js';
 import { planMembers } from '../members/cluster-layout.js';
@@ -77,7 +77,7 @@ export function createStartWatch(
   const silentTime = !seesTraffic ? IDLE_TIME.silentInRealTime : memberTimeoutOf(plan.members);
   const activities = new Map<string, Activity>();
   const activityOf = (member: string, changedAt = now()) =>
-    getOrCreate(activities, member, (): Activity => ({ labels: new Set(), changedAt }));
+    activities.getOrInsertComputed(member, (): Activity => ({ labels: new Set(), changedAt }));
   const countBursts = createBurstCounter(now);
   const subscribers = new Set<string>();
   const resubscribing = new Set<string>();
@@ -120,7 +120,7 @@ export function createStartWatch(
 
   function noteWrite(member: string, { label, role }: TrafficExchange): void {
     if (role !== 'write' || label === undefined) return;
-    const written = getOrCreate(writes, member, (): Activity => ({ labels: new Set(), changedAt: now() }));
+    const written = writes.getOrInsertComputed(member, (): Activity => ({ labels: new Set(), changedAt: now() }));
     if (addIfAbsent(written.labels, label)) written.changedAt = now();
   }
 

@@ -1,6 +1,5 @@
 import type { UnmatchedPattern } from '../../../history/member-output.js';
 import type { Host } from '../../../hosts/host.js';
-import { getOrCreate } from '../../../support/collections.js';
 import type { ConsoleCall, ConsoleReply } from '../adapter/api/console-protocol.js';
 import { listMemberGroups, type MembersPlan, memberTimeoutOf } from '../adapter/api/members.js';
 import { planMembers } from '../members/cluster-layout.js';
@@ -60,7 +59,7 @@ export function createMemberTerminals(plan: MembersPlan, ports: MemberTerminalPo
     },
     serve(call, reply) {
       const key = `${call.console} ${call.session}`;
-      const shared = getOrCreate(consolesBySession, key, () => latest.get(call.console)?.shared);
+      const shared = consolesBySession.getOrInsertComputed(key, () => latest.get(call.console)?.shared);
       if (call.do === 'end') consolesBySession.delete(key);
       if (shared !== undefined) shared.serve(call, reply);
       else reply({ consoleReply: call.id, error: `${call.console} has not started` });

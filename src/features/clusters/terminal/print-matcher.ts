@@ -1,5 +1,4 @@
 import { literalTextOf, type UnmatchedPattern } from '../../../history/member-output.js';
-import { getOrCreate } from '../../../support/collections.js';
 import { findFirstMatch, matchWithinLimit, SLOW_PATTERN_ADVICE } from '../../../support/patterns/bounded-match.js';
 import { compilePrintPattern } from '../../../support/patterns/print-pattern.js';
 import { truncateText } from '../../../support/text/format-text.js';
@@ -85,7 +84,7 @@ export function createPrintMatcher(prints: PrintsSection | undefined, section: s
 
 /** A program may print the same line for its own message as for another's, so a pattern can name the member that prints. */
 function compileFor(member: Printer, { pattern, byMember }: Matcher): RegExp {
-  return getOrCreate(byMember, member.name, () => compilePrintPattern(fillText(pattern, member)));
+  return byMember.getOrInsertComputed(member.name, () => compilePrintPattern(fillText(pattern, member)));
 }
 
 function placeholdersOf({ name, index }: Printer): ReadonlyMap<string, string | number> {

@@ -1,5 +1,4 @@
 import type { Host } from '../../../hosts/host.js';
-import { getOrCreate } from '../../../support/collections.js';
 import { findFirstMatch, matchWithinLimit, SLOW_PATTERN_ADVICE } from '../../../support/patterns/bounded-match.js';
 import { truncateText } from '../../../support/text/format-text.js';
 import type { ConsoleCall, ConsoleReply } from '../adapter/api/console-protocol.js';
@@ -157,7 +156,7 @@ export function createSharedConsole({
       const settle = (outcome: Outcome) => reply({ consoleReply: call.id, ...outcome });
       if (isClosed)
         return call.do === 'send' || call.do === 'wait' ? settle({ error: `${member} is down` }) : undefined;
-      const session = getOrCreate(sessions, call.session, () => ({
+      const session = sessions.getOrInsertComputed(call.session, () => ({
         ...{ queued: [], waits: new Set<Wait>() },
         ...{ typedAt: 0, isTyping: false, hasEnded: false },
       }));

@@ -10,7 +10,7 @@ import { UsageError } from '../../../app/usage-error.js';
 import type { CustomModel } from '../../../app/user-model.js';
 import { type Call, callLogOf } from '../../../history/call-log.js';
 import type { History } from '../../../history/history.js';
-import { addIfAbsent, getOrCreate, groupByKey } from '../../../support/collections.js';
+import { addIfAbsent } from '../../../support/collections.js';
 import { fingerprintOf } from '../../../support/data/fingerprint.js';
 import { runUserCheck, userCallLimitSeconds } from '../../../support/user-code/user-code-guards.js';
 import { auditModel } from './audit-model.js';
@@ -74,7 +74,7 @@ const MAX_OTHER_OUTPUTS = 8;
 function checkCalls(history: History, calls: readonly Call[], guarded: GuardedModel, timeLimit?: TimeBudget): Findings {
   const { sequential, operationOf, partitionOf, callOf } = guarded;
   const completed = calls.filter(({ outcome }) => outcome === 'ok');
-  const byFunction = groupByKey(completed, ({ f }) => f);
+  const byFunction = Map.groupBy(completed, ({ f }) => f);
   const probed = new Set<number>();
   // A search tries a call in many states, and one of them is enough for the other outputs.
   const outputsFor = (op: number) =>
@@ -96,7 +96,7 @@ function checkCalls(history: History, calls: readonly Call[], guarded: GuardedMo
   calls.forEach((call, operation) => {
     if (call.outcome === 'fail') return;
     const { invoke, end } = call;
-    const tasks = getOrCreate(tasksByKey, partitionOf(call), () => []);
+    const tasks = tasksByKey.getOrInsertComputed(partitionOf(call), () => []);
     const op = operationOf(call);
     tasks.push(end >= 0 ? { operation, op, invoke, end } : { operation, op, invoke });
   });

@@ -3,7 +3,6 @@ import type { SequentialModel } from '../../../../checkers/engines/order/model.j
 import { formatThrown } from '../../../../checkers/verdict/custom-checker.js';
 import type { CustomModel, ModelInput } from '../../../app/user-model.js';
 import type { Call } from '../../../history/call-log.js';
-import { getOrCreate } from '../../../support/collections.js';
 import { type DataDigest, digestData, isSameData } from '../../../support/data/data-digest.js';
 import { type DataSnapshot, isUnchanged, takeSnapshot } from '../../../support/data/data-snapshot.js';
 import { fingerprintOf } from '../../../support/data/fingerprint.js';
@@ -63,7 +62,8 @@ export function guardModel(model: CustomModel, options: GuardOptions) {
     const key = callModel('partition', call, inputOf(call));
     if (key === undefined)
       throw broken(`${formatModelCall('partition', call)} returned undefined. Return the key of the operation`);
-    if (typeof key === 'string' || typeof key === 'number') return getOrCreate(keyTexts, key, () => fingerprintOf(key));
+    if (typeof key === 'string' || typeof key === 'number')
+      return keyTexts.getOrInsertComputed(key, () => fingerprintOf(key));
     digestResult(key, call, 'partition');
     return fingerprintOf(key);
   }

@@ -1,7 +1,6 @@
 import { rowsOfKind } from '../../../../checkers/evidence/events/event-index.js';
 import type { History } from '../../../history/history.js';
 import { readTrafficRoutes } from '../../../history/traffic-events.js';
-import { groupByKey } from '../../../support/collections.js';
 import { addToOrderSample, countSampledOrders, type OrderSample } from './order-sample.js';
 import type { SeedRange } from './seed-range.js';
 
@@ -41,7 +40,7 @@ export function hashBehaviours(history: History): number[] {
 /** Servers have no message types. Their behaviour is to how many peers they sent data, connections and resets in a period. */
 function hashTrafficPatterns(history: History): number[] {
   return [...rowsOfKind(history, 'run', 'traffic')].flatMap((row) =>
-    Array.from(groupByKey(readTrafficRoutes(history, row), ({ from }) => from).values(), (routes) => {
+    Array.from(Map.groupBy(readTrafficRoutes(history, row), ({ from }) => from).values(), (routes) => {
       const counts = (['bytes', 'connects', 'resets'] as const).map(
         (key) => routes.filter((route) => route[key]).length,
       );

@@ -7,7 +7,6 @@ import { holdersOf } from '../../../history/groups.js';
 import type { History } from '../../../history/history.js';
 import { isUpdateIn } from '../../../history/updates.js';
 import type { DiskCall } from '../../../hosts/node-api/machine-faults.js';
-import { groupByKey } from '../../../support/collections.js';
 import { type RunShape, shapeRealServerRuns, shapeSimulatedServerRuns } from './run-shape.js';
 
 /** What pilot runs have shown about a system's nodes. It is all that the generator knows about them. */
@@ -135,7 +134,7 @@ export function measureOperations(history: History) {
   const updates = succeeded.filter((i) => isUpdateIn(history.header.spec, args(i)));
   const started = Math.min(...(updates.length > 0 ? updates : succeeded).map((i) => end[i]!));
   // Earlier operations may have waited for the first election.
-  const kinds = groupByKey(
+  const kinds = Map.groupBy(
     succeeded.filter((i) => invoke[i]! > started),
     (i) => args(i).do,
   );
@@ -219,11 +218,11 @@ export function measureReaction(history: History): { failoverMs: number; failove
   );
   const [failover] = amongOthers;
   // Heartbeats go on after the failover, so they make up most of these messages.
-  const failoverMessages = [...groupByKey(amongOthers, ({ type }) => type)]
+  const failoverMessages = [...Map.groupBy(amongOthers, ({ type }) => type)]
     .filter(([type, sent]) => type === failover!.type || sent.length <= MAX_FAILOVER_SHARE * amongOthers.length)
     .map(([type]) => type);
   const crossing = messages.filter(({ from, to }) => from === isolated || to === isolated);
-  const periods = [...groupByKey(crossing, ({ from, to, type }) => `${from} ${to} ${type}`).values()].flatMap(
+  const periods = [...Map.groupBy(crossing, ({ from, to, type }) => `${from} ${to} ${type}`).values()].flatMap(
     (sent) => {
       const gaps = sent
         .slice(1)
@@ -273,9 +272,9 @@ export function countTriggers(
   histories: readonly History[],
 ): Pick<SystemProfile, 'messages' | 'serviceRequests' | 'events' | 'diskCalls'> {
   const meanCounts = (namesOf: (history: History) => string[]) => {
-    const counts = histories.flatMap((history) => [...groupByKey(namesOf(history), (name) => name)]);
+    const counts = histories.flatMap((history) => [...Map.groupBy(namesOf(history), (name) => name)]);
     return Object.fromEntries(
-      [...groupByKey(counts, ([name]) => name)].map(([name, runs]) => [
+      [...Map.groupBy(counts, ([name]) => name)].map(([name, runs]) => [
         name,
         Math.ceil(runs.reduce((total, [, all]) => total + all.length, 0) / runs.length),
       ]),
@@ -311,7 +310,7 @@ export function measureWriteShares(histories: readonly History[]): Record<string
     return all;
   });
   return Object.fromEntries(
-    [...groupByKey(deliveries, ({ type }) => type)].map(([type, all]) => [
+    [...Map.groupBy(deliveries, ({ type }) => type)].map(([type, all]) => [
       type,
       all.filter(({ isWritten }) => isWritten).length / all.length,
     ]),

@@ -2,7 +2,6 @@
 
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/exchange.js';
-import { groupByKey } from '../../../support/collections.js';
 import { isBlockingRead } from '../../clusters/traffic/protocols.js';
 import { toDuration } from './draws.js';
 import { drawTimes, wholeStorm } from './fault-entries.js';
@@ -21,7 +20,7 @@ export function listRequestKinds(exchanges: readonly TrafficExchange[]): Request
     if (message === undefined || [from, to].includes(ADAPTER_NAME) || inTransaction.has(connection)) return false;
     return role === 'write' || transaction === 'end';
   });
-  return [...groupByKey(lasting, ({ to, message }) => `${to} ${message}`)]
+  return [...Map.groupBy(lasting, ({ to, message }) => `${to} ${message}`)]
     .sort(([, a], [, b]) => b.length - a.length)
     .slice(0, MAX_REQUEST_KINDS)
     .sort(([a], [b]) => (a < b ? -1 : 1))

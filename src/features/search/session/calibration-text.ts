@@ -2,7 +2,6 @@ import { formatWait } from '../../../../checkers/diagnosis/gave-up.js';
 import { memberEventsOf } from '../../../../checkers/evidence/members/member-events.js';
 import { nodeLogsOfRun } from '../../../app/reports/node-logs.js';
 import { cleanLogLine, LOG_ROUNDING_NS } from '../../../report/node-log.js';
-import { groupByKey } from '../../../support/collections.js';
 import { truncateText } from '../../../support/text/format-text.js';
 import { listPrintPatterns, type PrintsSection } from '../../clusters/adapter/api/prints.js';
 import { createPrintMatcher } from '../../clusters/terminal/print-matcher.js';
@@ -23,7 +22,7 @@ export function describeLoneOperations(
   const unmatched = [...new Set(listPrintPatterns(prints).map(({ kind }) => kind))].filter(
     (kind) => !matched.has(kind) && kind !== 'lead' && kind !== 'resign',
   );
-  const transcripts = [...groupByKey(operations, ({ name }) => name).values()].flatMap(([operation]) => {
+  const transcripts = [...Map.groupBy(operations, ({ name }) => name).values()].flatMap(([operation]) => {
     const { name, member, error, latencyMs } = operation;
     const lines = readMatchedLines(operation, prints);
     if (error === undefined && unmatched.length === 0 && lines.every(({ kinds }) => kinds.length === 0)) return [];
@@ -70,7 +69,7 @@ const PROMPT = /(?<=[>:?] )/;
 
 /** Lines that differ only in numbers are shown once. If there are still too many, those that matched come first. */
 function formatLines(lines: readonly MatchedLine[]): string[] {
-  const shapes = [...groupByKey(lines, ({ text, kinds }) => `${kinds} ${text.replace(/\d+/g, '0')}`).values()];
+  const shapes = [...Map.groupBy(lines, ({ text, kinds }) => `${kinds} ${text.replace(/\d+/g, '0')}`).values()];
   const shown = new Set(shapes.toSorted(([a], [b]) => b.kinds.length - a.kinds.length).slice(0, MAX_LINES));
   const width = Math.max(1, ...shapes.map(([{ kinds }]) => kinds.join().length));
   const rows = shapes

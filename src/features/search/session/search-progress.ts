@@ -1,4 +1,3 @@
-import { groupByKey } from '../../../support/collections.js';
 import { formatThousands, pluralize } from '../../../support/text/pluralize.js';
 import { type BehaviourGrowth, measureBehaviourGrowth } from '../explore/behaviours.js';
 import type { Exploration } from '../explore/exploration.js';
@@ -74,7 +73,7 @@ export function formatSearchProgress(
       'smaller',
       `${formatThousands(tally.smallerRuns)} of ${pluralize(tally.runs, 'run')} had less load, because a check could not decide the full one`,
     ]);
-  const unfired = isGenerated ? groupByKey(neverFired, (kind) => Object.hasOwn(tally.fired, kind)) : [];
+  const unfired = isGenerated ? Map.groupBy(neverFired, (kind) => Object.hasOwn(tally.fired, kind)) : [];
   for (const [wasPlanned, kinds] of unfired) {
     const what = wasPlanned ? 'had no effect in any run' : 'were not tried, and need more seeds';
     lines.push(['unfired', `these kinds of fault ${what}: ${kinds.join(', ')}`]);

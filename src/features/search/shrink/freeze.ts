@@ -7,7 +7,6 @@ import type { History } from '../../../history/history.js';
 import { withCheckFields } from '../../../history/meaning-view.js';
 import { formatScenarioDuration, parseDuration } from '../../../hosts/node-api/duration.js';
 import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
-import { groupByKey } from '../../../support/collections.js';
 import { FAULTS } from '../../../system/faults/registry.js';
 import type { PlannedOperation } from './candidate.js';
 import { readOperationLinks } from './sources.js';
@@ -75,7 +74,7 @@ function freezeDeclaredFaults(
   history: History,
   keeps: (periods: readonly ActiveFault[]) => boolean,
 ): ScenarioFields[] {
-  const byNumber = groupByKey(readFaultPeriods(history), ({ number }) => number);
+  const byNumber = Map.groupBy(readFaultPeriods(history), ({ number }) => number);
   return faults.flatMap((fault, i) => {
     const periods = byNumber.get(i + 1) ?? [];
     const isGenerator = Object.keys(fault).some(isFaultGenerator);

@@ -2,7 +2,6 @@ import type { FaultKind } from '../../../history/fault-kinds.js';
 import { conditionsOf, faultModelOf } from '../../../scenario/conditions.js';
 import { withSeed } from '../../../scenario/overrides.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { getOrCreate } from '../../../support/collections.js';
 import type { PlannedFault } from '../../../system/faults/fault.js';
 import { runTrial, type TrialLimits } from './necessity.js';
 
@@ -113,7 +112,7 @@ export async function findNeededFaults(
   async function recursInHalfOf(seeds: number) {
     let missing = seeds / 2;
     for (let offset = 1; missing > 0 && offset + missing <= seeds + 1; offset++)
-      if ((await getOrCreate(unchangedRuns, offset, () => run(failing, offset))) === 'fail') missing--;
+      if ((await unchangedRuns.getOrInsertComputed(offset, () => run(failing, offset))) === 'fail') missing--;
     return missing === 0;
   }
 

@@ -6,7 +6,6 @@
 import { faultKindOfEntry } from '../../../history/fault-kinds.js';
 import type { SystemSpec } from '../../../history/header.js';
 import { isUpdateIn } from '../../../history/updates.js';
-import { groupByKey } from '../../../support/collections.js';
 import type { PlannedOperation } from './candidate.js';
 import type { TimedFault, TimedOperation } from './timeline.js';
 
@@ -29,7 +28,7 @@ export function guessOutages({ spec, operations, faults, moments }: FailedRun) {
   const last = outages.findLast(({ from }) => from <= moments.at(-1)!) ?? outages[0];
   // Of the outages with the same kind and target, the longest is likely to do whatever the others do.
   const longestFirst = outages.toSorted((a, b) => b.to - b.from - (a.to - a.from));
-  const distinct = [...groupByKey(longestFirst, describeEffect).values()].map(([longest]) => longest);
+  const distinct = [...Map.groupBy(longestFirst, describeEffect).values()].map(([longest]) => longest);
   const singles = [...new Set([last, ...distinct])].slice(0, MAX_SINGLES);
   const overlaps = singles
     .map(({ from, to }) => outages.filter((other) => other.from <= to && other.to >= from))

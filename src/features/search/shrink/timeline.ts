@@ -10,7 +10,6 @@ import { faultInstancesOf } from '../../../../checkers/evidence/faults/fault-imp
 import type { History } from '../../../history/history.js';
 import { formatScenarioDuration, parseDuration } from '../../../hosts/node-api/duration.js';
 import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
-import { groupByKey } from '../../../support/collections.js';
 import type { PlannedOperation, ShrinkCandidate } from './candidate.js';
 import type { FailingRun } from './candidate-tester.js';
 import { withSources } from './sources.js';
@@ -109,7 +108,7 @@ function readFaults(
   last: number,
   timeOf: (row: number) => number,
 ): TimedFault[] {
-  const byNumber = groupByKey(readFaultPeriods(log), ({ number }) => number);
+  const byNumber = Map.groupBy(readFaultPeriods(log), ({ number }) => number);
   return faults.flatMap((entry, i) => {
     const periods = byNumber.get(i + 1) ?? [];
     const first = periods[0]?.begin;

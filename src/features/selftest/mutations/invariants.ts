@@ -1,6 +1,5 @@
 import { type InvariantKind, invariantRowsOf } from '../../../../checkers/evidence/replicas/invariant-events.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
-import { groupByKey } from '../../../support/collections.js';
 import type { BodyFields, EditableEvent } from '../editable-event.js';
 import type { HistoryIndex } from '../history-index.js';
 import type { HistoryMutationName } from './catalog.js';
@@ -32,7 +31,7 @@ function reportsOf({ history, events }: HistoryIndex, kind: InvariantKind): Edit
 
 /** Pairs each event with the next one that has the same key. */
 function successivePairs(events: readonly EditableEvent[], keyOf: (event: EditableEvent) => string): EditableEvent[][] {
-  return [...groupByKey(events, keyOf).values()].flatMap((group) =>
+  return [...Map.groupBy(events, keyOf).values()].flatMap((group) =>
     group.slice(1).map((later, i) => [group[i], later]),
   );
 }

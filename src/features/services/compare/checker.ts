@@ -2,7 +2,6 @@ import { type Checker, safetyRules } from '../../../../checkers/base/checker.js'
 import { createFindings, type FindingsBuilder, step, uncheckedFindings } from '../../../../checkers/base/findings.js';
 import type { ComparisonFacts } from '../../../../checkers/base/verdict.js';
 import type { TrialEvent } from '../../../history/trial-events.js';
-import { groupByKey } from '../../../support/collections.js';
 import { joinWithAnd } from '../../../support/text/format-text.js';
 import { findWaiver, nameTrialSubject } from '../model/trials.js';
 import {
@@ -75,7 +74,7 @@ export const compare: Checker = {
     const findings = createFindings(history);
     const isFailing = ({ anomaly }: TrialResult) => isFailingAnomaly(anomaly);
     const usedAllowWaivers: string[] = [];
-    const failing = groupByKey(tests.filter(isFailing), (one) => one.subject);
+    const failing = Map.groupBy(tests.filter(isFailing), (one) => one.subject);
     for (const [subject, failed] of failing) {
       const waiver = findWaiver(settings, subject);
       if (waiver !== undefined) {
@@ -93,7 +92,7 @@ export const compare: Checker = {
     // Without equal serial runs, a difference between two of them shows nothing.
     const failedRequests = problem === undefined ? listFailedRequests(results.eventIndices.keys(), serial) : [];
     const harmful = failedRequests.filter(({ isHarmful }) => isHarmful);
-    for (const [subject, [first]] of groupByKey(harmful, ({ run }) => nameTrialSubject(listOperations(run)))) {
+    for (const [subject, [first]] of Map.groupBy(harmful, ({ run }) => nameTrialSubject(listOperations(run)))) {
       const waiver = findWaiver(settings, subject);
       if (waiver !== undefined) usedAllowWaivers.push(waiver);
       else if (!failing.has(subject)) reportFailedRequest(findings, subject, first, results);
@@ -188,7 +187,7 @@ function listHiddenUpdates({ eventIndices, serial }: TrialResults): string[] {
   const runs = [...eventIndices.keys()].filter(
     (run) => !run.test && run.requests.length === 1 && serial.hasEffect(run),
   );
-  return [...groupByKey(runs, ({ requests }) => requests[0].operation)]
+  return [...Map.groupBy(runs, ({ requests }) => requests[0].operation)]
     .filter(([, own]) => own.every((run) => serial.stateOf(run).size === 0))
     .map(([name]) => `the effect of "${name}", which changes only ignored or generated values`);
 }

@@ -1,6 +1,5 @@
 import { isRejectionStatus } from '../../../history/conflict-statuses.js';
 import type { TrialEvent, TrialRequest } from '../../../history/trial-events.js';
-import { groupByKey } from '../../../support/collections.js';
 import { isRaceTrial, listTestedRequests } from '../model/trials.js';
 import { classifyServerError, findReplyAnomaly, type MatchedRun } from './compare-replies.js';
 import { isExpiringKey, isResidue } from './judgments/residue.js';
@@ -104,7 +103,7 @@ function listChanges(changed: readonly ChangedRow[]): { rows: string[]; cells: s
   const real = changed.filter(({ table }) => !table.startsWith(LINK_TABLE));
   return {
     rows: Array.from(toNetState(real), ([text, { count }]) => `${count} ${text}`),
-    cells: [...groupByKey(real, ({ table }) => table)].flatMap(([table, own]) =>
+    cells: [...Map.groupBy(real, ({ table }) => table)].flatMap(([table, own]) =>
       listChangedCells(own).map(({ column, value, count }) => JSON.stringify([table, column, value, count])),
     ),
   };
@@ -246,7 +245,7 @@ export function listNearestRuns(observations: readonly TrialEvent[], serial: Ser
   const trial = findFinalObservation(observations);
   const bySize = (a: RunDifference, b: RunDifference) => a.rows.length - b.rows.length;
   const allowed = listAllowedOrders(trial.requests).flatMap((order) => findRunsOf(trial, serial, order));
-  const nearest = [...groupByKey(allowed, ({ requests }) => keyOfOrder(requests)).values()].flatMap((runs) => {
+  const nearest = [...Map.groupBy(allowed, ({ requests }) => keyOfOrder(requests)).values()].flatMap((runs) => {
     const differences = runs.map((run) => ({ run, rows: serial.differenceOf(trial, run) }));
     return differences.sort(bySize).slice(0, 1);
   });

@@ -1,5 +1,4 @@
 import type { TrialEvent, TrialRequest } from '../../../history/trial-events.js';
-import { groupByKey } from '../../../support/collections.js';
 import { sum } from '../../../support/numbers.js';
 import { isResidue } from './judgments/residue.js';
 import { LINK_TABLE } from './noise/id-links.js';
@@ -64,9 +63,9 @@ export function listFailedRequests(events: Iterable<TrialEvent>, serial: SerialR
 function summarizeChange(rows: readonly ChangedRow[]): string {
   // The first write to a key also creates it.
   const isValue = ({ column }: Cell) => column !== KEY_COLUMN && column !== 'expires';
-  const parts = [...groupByKey(rows, ({ table }) => table)].flatMap(([table, own]) =>
+  const parts = [...Map.groupBy(rows, ({ table }) => table)].flatMap(([table, own]) =>
     Array.from(
-      groupByKey(listChangedCells(own).filter(isValue), ({ column }) => column),
+      Map.groupBy(listChangedCells(own).filter(isValue), ({ column }) => column),
       ([column, cells]) => {
         const difference = sum(cells.map(({ count, value }) => count * Number(value)));
         const written = cells.flatMap(({ count, value }) => (count > 0 ? `${value}` : []));

@@ -3,7 +3,6 @@ import { findExceededLimit, findGivenFailure } from '../../../../checkers/eviden
 import { type MergedObligations, mergeObligations } from '../../../../checkers/verdict/obligations/merge.js';
 import type { History } from '../../../history/history.js';
 import type { TrialEvent, TrialRequest } from '../../../history/trial-events.js';
-import { groupByKey } from '../../../support/collections.js';
 import {
   findWaiver,
   hasOverlap,
@@ -104,7 +103,7 @@ function requireEffects(history: History): Obligation[] {
     serial.find(run.requests.slice(0, 1)).every((alone) => serial.differenceOf(run, alone).length > 0);
   const runs = [...eventIndices.keys()].filter(showsLastRequest);
   const updates = runs.filter(({ requests }) => isUpdateRequest(history.header, requests.at(-1)!));
-  const ofUpdates = [...groupByKey(updates, ({ requests }) => requests.at(-1)!.operation)].map(([name, group]) => {
+  const ofUpdates = [...Map.groupBy(updates, ({ requests }) => requests.at(-1)!.operation)].map(([name, group]) => {
     const obligation = obligate('effect', `"${name}" changes the state`, 'trials');
     if (group.some((run) => serial.hasEffect(run) && addsChange(run))) return obligation.met();
     const request = group[0].requests.at(-1)!;
@@ -166,7 +165,7 @@ function requireOverlaps(history: History): Obligation[] {
   const races = trialResultsOf(history).tests.filter(
     ({ observations: [trial] }) => isRaceTrial(trial) && !trial.requests[1].follows,
   );
-  return [...groupByKey(races, ({ subject }) => subject)].map(([subject, group]) => {
+  return [...Map.groupBy(races, ({ subject }) => subject)].map(([subject, group]) => {
     const obligation = obligate(
       'effect',
       `the requests of "${subject}" overlap`,

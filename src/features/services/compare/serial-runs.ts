@@ -1,7 +1,6 @@
 import type { Header } from '../../../history/header.js';
 import type { CompareSettings, KnownNoise, TrialEvent, TrialRequest } from '../../../history/trial-events.js';
 import { isUpdate } from '../../../history/updates.js';
-import { getOrCreate } from '../../../support/collections.js';
 import { matchesIgnored, operationOfRequest, type WrittenRequest } from '../model/trials.js';
 import { listCompensations, listNeedlessCompensations } from './judgments/compensations.js';
 import { listStartRows, omitHarmlessRows } from './judgments/differences.js';
@@ -221,7 +220,7 @@ function createIdAwareReader(index: RunIndex, readPlainRows: (trial: TrialEvent)
   const readRenumbered = (trial: TrialEvent) => renumberIds(readPlainRows(trial), index.noise.counters, trial.number);
   const generalizeNames = learnGeneratedNames(index.settled.map((runs) => runs.map(readRenumbered)));
   const rowsByTrial = new Map<TrialEvent, ChangedRow[]>();
-  return (trial: TrialEvent) => getOrCreate(rowsByTrial, trial, () => generalizeNames(readRenumbered(trial)));
+  return (trial: TrialEvent) => rowsByTrial.getOrInsertComputed(trial, () => generalizeNames(readRenumbered(trial)));
 }
 
 /** Returns the operations that the scenario races with themselves, as in `trials: {races: [[{do: 'book'}, {do: 'book'}]]}`. */
@@ -270,7 +269,7 @@ function createStateReader(
   }
 
   const states = new Map<TrialEvent, NetState>();
-  return (trial) => getOrCreate(states, trial, () => readState(trial));
+  return (trial) => states.getOrInsertComputed(trial, () => readState(trial));
 }
 
 /** Compares the first of several equal runs with each of the others: their outcomes first, and then their states. */

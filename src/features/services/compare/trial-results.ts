@@ -4,7 +4,6 @@ import type { History } from '../../../history/history.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import { clipWireText } from '../../../history/secret-fields.js';
 import type { TrialEvent, TrialRequest, TrialsEvent } from '../../../history/trial-events.js';
-import { groupByKey } from '../../../support/collections.js';
 import { isCertainlyValid } from '../../../support/data/schema-fast-path.js';
 import { joinWithAnd } from '../../../support/text/format-text.js';
 import { listTestedRequests, nameTrialSubject, STEP_NOT_REACHED } from '../model/trials.js';
@@ -85,7 +84,7 @@ export const trialResultsOf = oncePerHistory((history): TrialResults => {
   const withdrawn = new Set(summary.withdrawn?.map((test) => canonicalJson(test)));
   const isWithdrawn = ({ test, problem }: TrialEvent) =>
     problem === STEP_NOT_REACHED && withdrawn.has(canonicalJson(test));
-  const trials = [...groupByKey(events, ({ number }) => number).values()].filter(
+  const trials = [...Map.groupBy(events, ({ number }) => number).values()].filter(
     ([one]) => one.test && !isWithdrawn(one),
   );
   const tests = trials.map((observations): TrialResult => {

@@ -2,7 +2,6 @@ import { isDefect, sortObligations } from '../../../../checkers/base/obligation.
 import type { ConformanceRun } from '../../../app/run/conformance-run.js';
 import type { ConformanceSummary } from '../../../conform/report/summary.js';
 import { scenarioNameOf } from '../../../report/report.js';
-import { groupByKey } from '../../../support/collections.js';
 import { findComparisonFinding } from '../compare/findings/explain-finding.js';
 import type { DerivedScenario, DerivedSuite } from '../suite/suite.js';
 
@@ -16,12 +15,12 @@ export function summarizeDerived(
   runs: readonly ConformanceRun[],
 ): NonNullable<ConformanceSummary['derived']> {
   const completed = runs.filter(({ coverage }) => coverage !== undefined);
-  const byName = groupByKey(completed, ({ report }) => scenarioNameOf(report.file!));
+  const byName = Map.groupBy(completed, ({ report }) => scenarioNameOf(report.file!));
   const ran = scenarios.filter(({ name }) => byName.has(name));
   const useful = ran.filter(({ name }) => byName.get(name)!.some(hasTestedItsPurpose));
   const idle = ran.filter((one) => !useful.includes(one)).map(({ name }) => byName.get(name)![0]);
   const tried = new Set(useful.flatMap(({ step }) => step ?? [])).size;
-  const reasons = Array.from(groupByKey(idle, describeDefect), ([defect, runs]) => {
+  const reasons = Array.from(Map.groupBy(idle, describeDefect), ([defect, runs]) => {
     const numbers = runs.map(({ number }) => number).join(', ');
     return defect === undefined
       ? `Scenarios whose faults had no effect, or that left nothing to check: ${numbers}.`

@@ -13,7 +13,6 @@ import { splitStamp } from '../../../hosts/sim/stamped-log.js';
 import { escapeTerminal } from '../../../report/escape.js';
 import { cleanLogLine } from '../../../report/node-log.js';
 import { type TextLayout, wrapText } from '../../../report/terminal/layout.js';
-import { groupByKey } from '../../../support/collections.js';
 import { padToWidth, truncateToWidth } from '../../../support/text/display-width.js';
 import { joinWithAnd, truncateText } from '../../../support/text/format-text.js';
 import { pluralize } from '../../../support/text/pluralize.js';
@@ -144,7 +143,7 @@ function formatColumns(name: string, reply: string, wrote: string): string {
 export function formatOperationProblems(rows: readonly ShownOperation[], layout: TextLayout): string {
   const failed = rows.filter(({ problem }) => problem !== undefined);
   const shown = failed.some(({ kind }) => kind === 'given') ? failed.filter(({ kind }) => kind === 'given') : failed;
-  const groups = groupByKey(shown, ({ reply, problem }) =>
+  const groups = Map.groupBy(shown, ({ reply, problem }) =>
     JSON.stringify([reply, problem!.summary, problem!.errors, problem!.moreErrors]),
   );
   return Array.from(groups.values(), (alike) => {

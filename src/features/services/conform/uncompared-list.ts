@@ -1,7 +1,6 @@
 /** The list of a dry run that shows which data the comparison will leave out, and why. Paths with one reason share a paragraph. */
 
 import { type TextLayout, wrapText } from '../../../report/terminal/layout.js';
-import { groupByKey } from '../../../support/collections.js';
 import { joinWithAnd } from '../../../support/text/format-text.js';
 import type { ComparisonPreview, PreviewedPath } from '../perform/rounds/preview.js';
 
@@ -36,7 +35,7 @@ const MAX_NAMED_READS = 3;
 export function formatUncompared({ paths, incomplete }: ComparisonPreview, layout: TextLayout): string[] {
   const lines = [NOT_COMPARED, STILL_OPEN].flatMap((heading) => {
     const own = paths.filter(({ reason }) => DESCRIPTIONS[reason][0] === heading);
-    const groups = [...groupByKey(own, ({ reason }) => reason).values()];
+    const groups = [...Map.groupBy(own, ({ reason }) => reason).values()];
     return own.length === 0 ? [] : [heading, ...groups.flatMap((group) => wrapText('  ', 4, describe(group), layout))];
   });
   if (incomplete !== undefined) {

@@ -1,5 +1,4 @@
 import type { TrafficExchange } from '../../../history/exchange.js';
-import { getOrCreate, groupByKey } from '../../../support/collections.js';
 import { isBlockingRead, serverKindOf } from '../../clusters/traffic/protocols.js';
 
 /**
@@ -99,8 +98,8 @@ export function findCausedExchanges(
     else if (isOneCaused && isTransactionCaused.has(connection)) isTransactionCaused.set(connection, true);
     if (!isOneCaused) continue;
     caused.push(one);
-    getOrCreate(activityTimes, from, () => []).push(one.start, one.end ?? one.start);
-    getOrCreate(activityTimes, to, () => []).push(one.arrival ?? one.start);
+    activityTimes.getOrInsertComputed(from, () => []).push(one.start, one.end ?? one.start);
+    activityTimes.getOrInsertComputed(to, () => []).push(one.arrival ?? one.start);
   }
   const periodic = findPeriodicJobs(trace, idle, sideOf);
   return caused
@@ -119,7 +118,7 @@ function createCauseTest(trace: TracedTraffic, idle: TracedTraffic, sideOf: (mac
   const replyKeyOf = (one: TrafficExchange) => `${sideOf(one.from)} ${sideOf(one.to)} ${outlineExchange(one)}`;
   const idleReplies = new Set(idle.exchanges.map(replyKeyOf));
   const idleTimeoutReplies = new Set(idle.exchanges.filter(isTimedOutWait).map(replyKeyOf));
-  const idleBySignature = groupByKey(idle.exchanges, signatureOf);
+  const idleBySignature = Map.groupBy(idle.exchanges, signatureOf);
   const rhythms = new Map([...idleBySignature].map(([signature, all]) => [signature, learnRhythm(all, idle)]));
   const hasNewText = createNewTextTest(idle);
   const ticks = findTimerTicks(trace, idle);
@@ -201,7 +200,7 @@ export function withoutCounters(request: string): string {
  */
 function createNewTextTest(idle: TracedTraffic): (exchange: TrafficExchange) => boolean {
   const known = new Map<string, Set<string>>();
-  for (const [signature, all] of groupByKey(idle.exchanges, signatureOf)) {
+  for (const [signature, all] of Map.groupBy(idle.exchanges, signatureOf)) {
     const texts = new Set(all.map(({ request }) => withoutCounters(request)));
     // The texts are few if each occurs at least twice on average.
     if (2 * texts.size <= all.length) known.set(signature, texts);
@@ -229,8 +228,8 @@ function findTimerTicks(trace: TracedTraffic, idle: TracedTraffic): Set<TrafficE
     lastActive.set(one.from, isTimedOutWait(one) ? one.start : (one.end ?? one.start));
     lastActive.set(one.to, one.arrival ?? one.start);
   }
-  const idleBySignature = groupByKey(idle.exchanges, signatureOf);
-  const ticks = [...groupByKey(trace.exchanges, signatureOf)].flatMap(([signature, all]) => {
+  const idleBySignature = Map.groupBy(idle.exchanges, signatureOf);
+  const ticks = [...Map.groupBy(trace.exchanges, signatureOf)].flatMap(([signature, all]) => {
     const usual = idleBySignature.get(signature) ?? [];
     const isMostlyUnprompted = 2 * usual.filter((one) => unprompted.has(one)).length > usual.length;
     if (usual.length < 3 || all.length < 2 || !isMostlyUnprompted) return [];
@@ -306,7 +305,7 @@ function learnRhythm(exchanges: readonly TrafficExchange[], { start, end }: Trac
  * It did if it was sent before the workload, or if its late reply closely follows a request on another connection.
  */
 function createWakeTest({ exchanges, start, isRealTime }: TracedTraffic): (exchange: TrafficExchange) => boolean {
-  const byServer = groupByKey(exchanges, ({ to }) => to);
+  const byServer = Map.groupBy(exchanges, ({ to }) => to);
   return (one) => {
     const { arrival, replied } = one;
     if (arrival === undefined || replied === undefined) return false;

@@ -1,5 +1,4 @@
 import type { TrafficExchange } from '../../../history/exchange.js';
-import { groupByKey } from '../../../support/collections.js';
 import { serverKindOf } from '../../clusters/traffic/protocols.js';
 import type { TracedTraffic } from './caused-exchanges.js';
 import { groupByRequest, mayWrite, type WireStep, type WireTrace } from './wire-steps.js';
@@ -57,8 +56,8 @@ export function estimateLagMs(all: readonly WireStep[], idle: IdleTraffic): numb
   const steps = idle.isRealTime ? omitLateUpkeep(all, idle) : omitLateQueueWork(all, idle);
   const longest = (times: number[]) => times.reduce((most, one) => Math.max(most, one), 0);
   const mayPoll = steps.filter(({ exchange, wasWoken }) => !wasWoken && exchange.role !== 'transaction');
-  const stepsBySignature = groupByKey(mayPoll, ({ exchange }) => signatureOf(exchange));
-  const pollGapsMs = [...groupByKey(idle.exchanges, signatureOf)].flatMap(([signature, polls]) => {
+  const stepsBySignature = Map.groupBy(mayPoll, ({ exchange }) => signatureOf(exchange));
+  const pollGapsMs = [...Map.groupBy(idle.exchanges, signatureOf)].flatMap(([signature, polls]) => {
     const own = stepsBySignature.get(signature);
     if (own === undefined) return [];
     const periodMs = longest(polls.slice(1).map(({ start }, i) => (start - polls[i].start) / 1e6));

@@ -1,5 +1,4 @@
 import type { TrafficExchange } from '../../../history/exchange.js';
-import { groupByKey } from '../../../support/collections.js';
 import { withoutCounters } from './caused-exchanges.js';
 
 /**
@@ -16,7 +15,7 @@ const MAX_ITERATION_LENGTH = 30;
 /** Returns the exchanges in the middle iterations of loops. */
 export function findMiddleIterations(exchanges: readonly TrafficExchange[]): Set<TrafficExchange> {
   const middle = new Set<TrafficExchange>();
-  for (const sent of groupByKey(exchanges, ({ from }) => from).values()) {
+  for (const sent of Map.groupBy(exchanges, ({ from }) => from).values()) {
     // Two exchanges have the same shape if they differ only in their numbers and UUIDs.
     // Of a request that is not decoded, only the size is known. That is no evidence of a loop, so it gets a unique shape.
     const shapes = sent.map(({ to, label, request }, i) =>

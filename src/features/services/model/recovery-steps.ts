@@ -1,5 +1,4 @@
 import type { TrafficExchange } from '../../../history/exchange.js';
-import { getOrCreate, groupByKey } from '../../../support/collections.js';
 import { generalizeIds } from '../../clusters/traffic/message-pattern.js';
 import { areInConflict } from './conflicts.js';
 import { groupByRequest, hasWritten, mayWrite, requestTimeOf, type WireStep } from './wire-steps.js';
@@ -79,9 +78,9 @@ export function findRecoverySteps(steps: readonly WireStep[], knownShapes: Reado
       const actor = actorOf(step);
       const shape = shapeOf(step.exchange);
       if (!recovering.has(actor) && knownShapes.has(shape)) continue;
-      const pending = getOrCreate(recovering, actor, () => new Map()).set(shape, step);
+      const pending = recovering.getOrInsertComputed(actor, () => new Map()).set(shape, step);
       if (!isLastingWrite(step)) continue;
-      for (const [key, one] of pending) getOrCreate(found, key, () => one);
+      for (const [key, one] of pending) found.getOrInsertComputed(key, () => one);
       recovering.delete(actor);
     }
   }
@@ -120,7 +119,7 @@ export function listHandovers(held: WireStep, steps: readonly WireStep[]): Hando
   const first = meanwhile.find((step) => usesStore(step) && meets(step));
   if (first === undefined) return [];
   const ofRival = meanwhile.filter((step) => usesStore(step) && actorOf(step) === actorOf(first));
-  const writes = [...groupByKey(ofRival.filter(isEffectiveWrite), ({ exchange }) => shapeOf(exchange)).values()].map(
+  const writes = [...Map.groupBy(ofRival.filter(isEffectiveWrite), ({ exchange }) => shapeOf(exchange)).values()].map(
     ([one]) => one,
   );
   const interruptions = writes.flatMap((before) =>

@@ -1,7 +1,6 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/exchange.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { getOrCreate, groupByKey } from '../../../support/collections.js';
 import { nameMembersByGroup } from '../../clusters/adapter/api/members.js';
 import { ALL_CLIENTS } from '../../clusters/faults/lose-reply.js';
 import { membersOf } from '../../clusters/members/section.js';
@@ -171,7 +170,7 @@ function listRequestSteps(
   const leased = findLeasedWork(exchanges, transactions, pollsStore);
   const labelled = labelExchanges(caused);
   // Each machine's steps that are still to come, with the next one last. The title of a crash names the step that it prevents.
-  const upcoming = groupByKey(labelled.toReversed(), ({ exchange }) => exchange.from);
+  const upcoming = Map.groupBy(labelled.toReversed(), ({ exchange }) => exchange.from);
   const findNextTitle = (member: string) => upcoming.get(member)?.at(-1)?.title;
   const countName = createCounter();
   const countIdPrefix = createCounter();
@@ -280,7 +279,7 @@ function findLeasedWork(
     serverKindOf(one.protocol) !== 'broker' && one.role !== 'transaction' && pollsStore(one);
   const takesJob = (one: TrafficExchange) =>
     effectOf(one, transactions.get(one)) === 'lasting' && (transactions.get(one) ?? [one]).some(isPoll);
-  const leased = [...groupByKey(exchanges, ({ from }) => from).values()].flatMap((sent) => {
+  const leased = [...Map.groupBy(exchanges, ({ from }) => from).values()].flatMap((sent) => {
     const taken = sent.findIndex(takesJob);
     return taken < 0 ? [] : sent.slice(taken, -1);
   });
@@ -292,7 +291,8 @@ function listTransactions(exchanges: readonly TrafficExchange[]): Map<TrafficExc
   const open = new Map<number, TrafficExchange[]>();
   const transactions = new Map<TrafficExchange, TrafficExchange[]>();
   for (const one of exchanges) {
-    const all = one.transaction === 'begin' ? getOrCreate(open, one.connection, () => []) : open.get(one.connection);
+    const all =
+      one.transaction === 'begin' ? open.getOrInsertComputed(one.connection, () => []) : open.get(one.connection);
     if (all !== undefined) {
       all.push(one);
       transactions.set(one, all);
@@ -304,7 +304,7 @@ function listTransactions(exchanges: readonly TrafficExchange[]): Map<TrafficExc
 
 /** Returns the steps of each request. The steps may come from several traces. */
 export function groupByRequest<Step extends WireStep>(steps: readonly Step[]): Step[][] {
-  return [...groupByKey(steps, requestTimeOf).values()];
+  return [...Map.groupBy(steps, requestTimeOf).values()];
 }
 
 /** Returns when the request was sent to which the step is attributed. */

@@ -1,5 +1,4 @@
 import { parseDuration } from '../../../hosts/node-api/duration.js';
-import { getOrCreate } from '../../../support/collections.js';
 import { toDuration } from '../../search/generate/draws.js';
 import { outlineExchange } from '../model/caused-exchanges.js';
 import { estimateLagMs } from '../model/lag.js';
@@ -34,7 +33,7 @@ export function createKnownWork() {
   function add({ trace: { windows }, requests, steps }: TracedScript): void {
     const served = windows.filter((_, i) => requests[i].effect !== 'refused');
     for (const { operation } of served) succeeded.add(operation);
-    for (const { operation } of windows) getOrCreate(stepsByOperation, operation, () => []);
+    for (const { operation } of windows) stepsByOperation.getOrInsertComputed(operation, () => []);
     for (const step of steps) stepsByOperation.get(step.operation)!.push(step);
     if (served.length < 2) return;
     const followsEach = (step: WireStep, delay: number) =>

@@ -4,7 +4,6 @@ import { canonicalJson } from '../../../history/json/exact-json.js';
 import { sourceOfReference } from '../../../history/references.js';
 import { clipWireText } from '../../../history/secret-fields.js';
 import type { NodeOutput } from '../../../hosts/sim/simulator.js';
-import { groupByKey } from '../../../support/collections.js';
 import { isExactNumber } from '../../../support/exact-numbers.js';
 import { clusterOf } from '../../clusters/adapter/api/members.js';
 import {
@@ -283,7 +282,7 @@ function listFields(results: readonly object[]): Map<string, string> {
   const cells = results.flatMap((result, i) =>
     flattenReply('', result).cells.map(({ column, value }) => ({ path: `${i} ${column}`, value })),
   );
-  const byPath = groupByKey(cells, ({ path }) => path);
+  const byPath = Map.groupBy(cells, ({ path }) => path);
   return new Map(Array.from(byPath, ([path, own]) => [path, canonicalJson(own.map(({ value }) => value))]));
 }
 

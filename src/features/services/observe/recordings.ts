@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../support/collections.js';
 import { toDuration } from '../../search/generate/draws.js';
 import type { OperationScript } from '../../search/scripts/lone-scripts.js';
 import type { TracedRun, TraceSettings } from '../model/traced-run.js';
@@ -68,7 +67,9 @@ export function createRecordings(record: ScriptRecorder, sharesMembers: boolean 
   /** Starts all the scripts at once. A later `capture` of one of them returns its run. */
   function startAhead(scripts: readonly OperationScript[]): Promise<unknown> {
     return Promise.all(
-      scripts.map(({ title, entries }) => getOrCreate(started, JSON.stringify(entries), () => record(title, entries))),
+      scripts.map(({ title, entries }) =>
+        started.getOrInsertComputed(JSON.stringify(entries), () => record(title, entries)),
+      ),
     );
   }
 

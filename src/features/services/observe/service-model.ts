@@ -1,5 +1,4 @@
 import { parseDuration } from '../../../hosts/node-api/duration.js';
-import { groupByKey } from '../../../support/collections.js';
 import { pluralize } from '../../../support/text/pluralize.js';
 import { CAPTURE_LIMITS } from '../../clusters/capture/traffic-capture.js';
 import { LEASE_MS } from '../../search/generate/generate.js';
@@ -79,7 +78,7 @@ function measureLag({ found, idle }: TracedSteps, { pilot }: ScriptInputs): numb
     ({ from, to, start }) => start >= idle.start && from !== to && [from, to].every(isServing),
   );
   const periodicLagMs = periodic ? (periodic.start - idle.start) / 1e6 : 0;
-  const distinctSteps = [...groupByKey(found, ({ id }) => id).values()].map((same) => same[0]);
+  const distinctSteps = [...Map.groupBy(found, ({ id }) => id).values()].map((same) => same[0]);
   return distinctSteps.reduce((longest, step) => Math.max(longest, step.lagMs), periodicLagMs);
 }
 

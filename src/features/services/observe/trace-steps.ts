@@ -1,6 +1,5 @@
 import { parseDuration } from '../../../hosts/node-api/duration.js';
 import { ownCheckersOf } from '../../../run/open-system.js';
-import { getOrCreate } from '../../../support/collections.js';
 import { toDuration } from '../../search/generate/draws.js';
 import {
   isObserved,
@@ -247,7 +246,7 @@ function createScriptTracer({ inputs, recordings, groupOf, known }: Tracing, idl
   }
 
   return (script) =>
-    getOrCreate(traces, JSON.stringify([script.subjects, script.entries]), async () => {
+    traces.getOrInsertComputed(JSON.stringify([script.subjects, script.entries]), async () => {
       const brief = await traceBriefly(script);
       if (brief !== undefined) return brief;
       const traced = await trace(script, script.entries);

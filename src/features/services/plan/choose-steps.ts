@@ -1,4 +1,3 @@
-import { groupByKey } from '../../../support/collections.js';
 import { pluralize } from '../../../support/text/pluralize.js';
 import { formatStepLabel, STEP_EFFECTS, type WireStep } from '../model/wire-steps.js';
 import { DEFAULT_MAX_STEPS } from '../options.js';
@@ -31,7 +30,7 @@ export interface ChosenSteps<Step> {
 export function chooseSteps<Step extends WireStep>(found: readonly Step[], maxSteps?: number): ChosenSteps<Step> {
   const isRepeated = ({ effect }: Step) => effect === 'repeated';
   // Each step is kept once, preferably as an occurrence that can get faults and is not in the middle of a loop.
-  const steps = [...groupByKey(found, ({ id }) => id).values()].map(
+  const steps = [...Map.groupBy(found, ({ id }) => id).values()].map(
     (same) => same.find((one) => one.faults.length > 0 && !isRepeated(one)) ?? same[0]!,
   );
   const withFaults = steps.filter(({ faults }) => faults.length > 0);
@@ -59,7 +58,7 @@ export function chooseSteps<Step extends WireStep>(found: readonly Step[], maxSt
  * step in turn, so that neither a long operation nor a library with much traffic uses up the limit.
  */
 function rankSteps<Step extends WireStep>(steps: readonly Step[]): Step[] {
-  return [...groupByKey(steps, ({ operation, route, effect }) => `${operation} ${route} ${effect}`).values()]
+  return [...Map.groupBy(steps, ({ operation, route, effect }) => `${operation} ${route} ${effect}`).values()]
     .flatMap((alike) => alike.map((step, turn) => ({ step, turn, rank: STEP_EFFECTS.indexOf(step.effect) })))
     .sort((a, b) => a.rank - b.rank || a.turn - b.turn)
     .map(({ step }) => step);
@@ -67,8 +66,8 @@ function rankSteps<Step extends WireStep>(steps: readonly Step[]): Step[] {
 
 /** Returns a text such as `in order, SELECT stock, COMMIT #4 to #9; in cancel, DELETE orders`. */
 function listSteps(steps: readonly WireStep[]): string {
-  const byOperation = [...groupByKey(steps, ({ operation }) => operation)].map(([operation, own]) => {
-    const names = [...groupByKey(own, ({ label }) => label)].flatMap(([label, same]) =>
+  const byOperation = [...Map.groupBy(steps, ({ operation }) => operation)].map(([operation, own]) => {
+    const names = [...Map.groupBy(own, ({ label }) => label)].flatMap(([label, same]) =>
       listRanges(same.map(({ ordinal }) => ordinal)).map(([first, last]) =>
         first === last ? formatStepLabel(label, first) : `${label} #${first} to #${last}`,
       ),

@@ -1,4 +1,3 @@
-import { groupByKey } from '../../../support/collections.js';
 import { serverKindOf } from '../../clusters/traffic/protocols.js';
 import { areInConflict } from '../model/conflicts.js';
 import { mayWrite, type WireStep } from '../model/wire-steps.js';
@@ -76,7 +75,7 @@ export function listRedundantReads(held: LoneRequest, steps: readonly WireStep[]
   const countWritesBefore = (step: WireStep) =>
     writes.filter((write) => held.steps.indexOf(write) < held.steps.indexOf(step)).length;
   const reads = steps.filter(({ isRead }) => isRead);
-  return [...groupByKey(reads, (step) => `${countWritesBefore(step)} ${step.label}`).values()].flatMap((same) =>
+  return [...Map.groupBy(reads, (step) => `${countWritesBefore(step)} ${step.label}`).values()].flatMap((same) =>
     same.slice(1, -1),
   );
 }

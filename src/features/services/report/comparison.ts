@@ -5,7 +5,6 @@ import type { ConformanceRun } from '../../../app/run/conformance-run.js';
 import type { FurtherCause, SummaryAdditions, SummarySection } from '../../../conform/report/summary.js';
 import type { CompareSettings } from '../../../history/trial-events.js';
 import type { Report } from '../../../report/report.js';
-import { groupByKey } from '../../../support/collections.js';
 import { sum } from '../../../support/numbers.js';
 import { joinWithAnd } from '../../../support/text/format-text.js';
 import { pluralize } from '../../../support/text/pluralize.js';
@@ -98,7 +97,7 @@ export function summarizeComparison(
     ),
     // The first scenario has the log of a serial run that later ones borrow.
     serverErrors: Array.from(
-      groupByKey(errors, ({ kind, subject }) => `${kind} ${subject}`).values(),
+      Map.groupBy(errors, ({ kind, subject }) => `${kind} ${subject}`).values(),
       ([first]) => first,
     ),
     waivers: WAIVER_KEYS.flatMap((key) =>
@@ -110,7 +109,7 @@ export function summarizeComparison(
     ),
     notes: Object.fromEntries(notes.filter(([, subjects]) => subjects.length > 0)),
     jobQueues: Array.from(
-      groupByKey(
+      Map.groupBy(
         coverages.flatMap(({ comparison }) => comparison!.jobQueues ?? []),
         ({ library }) => library,
       ),
@@ -135,7 +134,7 @@ function listSuiteFindings(runs: readonly ConformanceRun[]): SuiteFinding[] {
     return { ...toSymptom(found), trial: found.details.test.name, ...(scenario && { scenario }), file };
   });
   return groupFindingsByCause(all).flatMap((own, i) =>
-    Array.from(groupByKey(own, ({ name }) => name).values(), ([first]) => ({ ...first, cause: i + 1 })),
+    Array.from(Map.groupBy(own, ({ name }) => name).values(), ([first]) => ({ ...first, cause: i + 1 })),
   );
 }
 
@@ -164,7 +163,7 @@ function listOtherCauses(findings: readonly SuiteFinding[], { checks }: Report):
   const found = findComparisonFinding(checks);
   const explained = found && findings.find(({ name }) => name === toSymptom(found).name);
   const others = findings.filter(({ cause }) => cause !== explained?.cause);
-  return Array.from(groupByKey(others, ({ cause }) => cause).values(), ([{ name, paths }]) => ({
+  return Array.from(Map.groupBy(others, ({ cause }) => cause).values(), ([{ name, paths }]) => ({
     name,
     summary: `in ${paths.join(', ') || 'the replies'}`,
   }));
@@ -227,7 +226,7 @@ export function listComparisonSections({
     text: `${subjects.join(', ')}: ${COMPARISON_NOTES[kind]}.`,
   });
   return [
-    ...Array.from(groupByKey(findings, ({ cause }) => cause).values(), describeCause),
+    ...Array.from(Map.groupBy(findings, ({ cause }) => cause).values(), describeCause),
     {
       heading: 'WARNING, server errors in serial runs',
       items: [

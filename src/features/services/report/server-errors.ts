@@ -10,7 +10,6 @@ import { quoteLogLine } from '../../../report/explanation/log-steps.js';
 import { type ExplanationStep, formatStepText, RELEVANCE } from '../../../report/explanation/step.js';
 import { LOG_ROUNDING_NS, type NodeLog, startsMessage } from '../../../report/node-log.js';
 import { findSection, type Report, type ReportSection } from '../../../report/report.js';
-import { groupByKey } from '../../../support/collections.js';
 import { placeException, readExceptionChains } from '../../../support/text/exception-chains.js';
 import { findFinalException } from '../../../support/text/stack-traces.js';
 import { looksLikeError } from '../../clusters/report/new-lines.js';
@@ -93,7 +92,7 @@ export function explainServerErrors(
     ([{ test, requests }]) => test === undefined && requests.some(hasFailed),
   );
   return Array.from(
-    groupByKey(runs, ([{ requests }]) => requests.find(hasFailed)!.operation),
+    Map.groupBy(runs, ([{ requests }]) => requests.find(hasFailed)!.operation),
     ([operation, [[{ since, requests }, row]]]) => {
       const order = requests.map((one) => one.operation).join(', then ');
       const described = requests.map((one) => ({

@@ -4,7 +4,6 @@ import type { TrafficExchange } from '../../../history/exchange.js';
 import type { History } from '../../../history/history.js';
 import { type FaultSpan, faultSpansOf } from '../../../report/explanation/faults.js';
 import { formatMilliseconds } from '../../../report/format.js';
-import { groupByKey } from '../../../support/collections.js';
 import { createReadRating, isPlainRead } from '../../clusters/report/traffic/contested-reads.js';
 import { findEmptyPolls, findIdlePolls } from '../../clusters/report/traffic/routine.js';
 import type { WireCall, WireTask } from '../../clusters/report/traffic/tasks.js';
@@ -109,7 +108,7 @@ function createUnusuallyEmptyTest(
   serial: readonly ComparedRun[],
 ): (call: WireCall) => boolean {
   const serialCalls = serial.flatMap((run) => listCallsIn(history, allCalls, run));
-  const byShape = groupByKey(serialCalls, ({ shape }) => shape);
+  const byShape = Map.groupBy(serialCalls, ({ shape }) => shape);
   const isEmpty = ({ exchange }: WireCall) => isEmptyReply(exchange);
   return (call) => isEmpty(call) && byShape.has(call.shape) && !byShape.get(call.shape)!.some(isEmpty);
 }

@@ -1,7 +1,6 @@
 import type { StateDifference } from '../../../../checkers/base/violation-details.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/exchange.js';
-import { groupByKey } from '../../../support/collections.js';
 import type { ReadRating } from '../../clusters/report/traffic/contested-reads.js';
 import type { WireCall } from '../../clusters/report/traffic/tasks.js';
 import { listResources, readWholeRequest, stripMemberNumber } from '../../clusters/report/traffic/wire-text.js';
@@ -93,7 +92,7 @@ export function findCauseStatements(
     }
   }
 
-  const firstOfEachTable = [...groupByKey(differences, ({ table }) => table).values()].map(([first]) => first);
+  const firstOfEachTable = [...Map.groupBy(differences, ({ table }) => table).values()].map(([first]) => first);
   const unwrittenTables: string[] = [];
   for (const [i, difference] of firstOfEachTable.slice(0, MAX_EXPLAINED_DIFFERENCES).entries()) {
     const { table } = difference;
@@ -166,7 +165,7 @@ function findReadsBefore(
   const [isOfData = () => false] = tests;
   const ofData = narrow(reads.filter(isOfData), [...tests, isOfSender]);
   const contested = reads.filter((read) => !isOfData(read) && isOfSender(read) && rateRead(read) > 0);
-  const bySource = groupByKey(contested.toReversed(), ({ exchange }) => listResources(exchange).join());
+  const bySource = Map.groupBy(contested.toReversed(), ({ exchange }) => listResources(exchange).join());
   const rate = (source: readonly WireCall[]) => Math.max(...source.map(rateRead));
   const ofOtherData = Array.from(bySource.values(), (source) =>
     narrow(source.toReversed(), [(read) => rateRead(read) === rate(source)]),

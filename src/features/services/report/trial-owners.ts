@@ -2,7 +2,6 @@ import type { ComparedRun } from '../../../../checkers/base/violation-details.js
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { History } from '../../../history/history.js';
 import { kindNameAt, participantAt } from '../../../report/explanation/messages.js';
-import { groupByKey } from '../../../support/collections.js';
 import type { WireCall, WireTask } from '../../clusters/report/traffic/tasks.js';
 import { maskLiterals, readWholeRequest } from '../../clusters/report/traffic/wire-text.js';
 import { serverKindOf } from '../../clusters/traffic/protocols.js';
@@ -90,7 +89,7 @@ export function findStatementOwners(
   }
   // A transaction gets an owner as a whole, and any other statement by itself.
   const owners = new Map<WireCall, TrialSender>();
-  for (const unit of groupByKey(calls, (call) => call.transaction ?? call).values()) {
+  for (const unit of Map.groupBy(calls, (call) => call.transaction ?? call).values()) {
     const found = new Set(unit.flatMap((call) => evidence.get(call)!));
     if (found.size === 1) for (const call of unit) owners.set(call, [...found][0]);
   }
@@ -179,8 +178,8 @@ function createContentLookup(
   calls: readonly WireCall[],
   serial: readonly ComparedRun[],
 ): (call: WireCall) => string | undefined {
-  const known = groupByKey(serialCalls, ({ call }) => keyOf(call));
-  const seen = groupByKey(calls, keyOf);
+  const known = Map.groupBy(serialCalls, ({ call }) => keyOf(call));
+  const seen = Map.groupBy(calls, keyOf);
   const hasTwoNames = new Set(serial.flatMap(({ requests }) => requests.map(({ name }) => name))).size > 1;
   return (call) => {
     const alike = known.get(keyOf(call)) ?? [];
@@ -202,7 +201,7 @@ function createContentLookup(
  */
 function listParallelRequests(serialCalls: readonly SerialCall[]): Set<string | undefined> {
   const foreground = serialCalls.filter(({ isBackground }) => !isBackground);
-  const bySender = groupByKey(foreground, ({ call, run }) => `${run.events} ${call.exchange.from}`);
+  const bySender = Map.groupBy(foreground, ({ call, run }) => `${run.events} ${call.exchange.from}`);
   return new Set(
     [...bySender.values()].flatMap((own) =>
       own.flatMap(({ call, name }, i) =>

@@ -1,5 +1,4 @@
 import type { TrafficExchange } from '../../../history/exchange.js';
-import { getOrCreate } from '../../../support/collections.js';
 import { pluralize } from '../../../support/text/pluralize.js';
 import { isObserved, listScriptedOperations } from '../../search/scripts/lone-scripts.js';
 import { areInConflict, withoutResourceIds } from '../model/conflicts.js';
@@ -106,7 +105,7 @@ function createPairClassifier(
     message !== undefined && reads.length > 0 && everyOperation.every((messages) => messages.has(message));
   const data = new Map<string, TrafficExchange[]>();
   const dataOf = (name: string) =>
-    getOrCreate(data, name, () =>
+    data.getOrInsertComputed(name, () =>
       accessesOf(name)
         .filter((one) => !(one.role === 'write' && isUniversal(one)))
         .map(withoutResourceIds),

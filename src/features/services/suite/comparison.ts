@@ -2,7 +2,6 @@ import { BASIC_CHECKS } from '../../../../checkers/registry.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import { faultModelOf } from '../../../scenario/conditions.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { groupByKey } from '../../../support/collections.js';
 import { hasSavedStore } from '../../clusters/members/section.js';
 import { toDuration } from '../../search/generate/draws.js';
 import { isObserved, listScriptedOperations } from '../../search/scripts/lone-scripts.js';
@@ -266,7 +265,7 @@ function planFaultScenarios(
 
 /** Groups the trial scripts by the state that they prepare. `rank` is that of the first state. */
 function planEachState(subjects: string[], all: readonly TrialScript[], rank: number): ScenarioPlan[] {
-  const byState = groupByKey(all, ({ preparing }) => canonicalJson(preparing));
+  const byState = Map.groupBy(all, ({ preparing }) => canonicalJson(preparing));
   return [...byState.values()].map((trialScripts, i) => ({
     subjects,
     trialScripts,

@@ -1,5 +1,4 @@
 import { canonicalJson } from '../../../history/json/exact-json.js';
-import { getOrCreate } from '../../../support/collections.js';
 import { trialsOf } from '../definition/trials.js';
 import type { OperationRow } from '../model/operation-row.js';
 import type { TracedRun } from '../model/traced-run.js';
@@ -47,7 +46,7 @@ export async function deriveInStages(
       const { steps, faults = [] } = Object(scenario.source);
       const key = canonicalJson([steps, faults, settings?.changesFrom ?? 0]);
       wasCut ||= !traces.has(key) && performance.now() > deadline && canStop();
-      return wasCut ? undefined : getOrCreate(traces, key, () => trace(scenario, settings));
+      return wasCut ? undefined : traces.getOrInsertComputed(key, () => trace(scenario, settings));
     });
     return wasCut ? undefined : suite;
   }

@@ -1,5 +1,4 @@
 import { formatScenarioDuration } from '../../../hosts/node-api/duration.js';
-import { groupByKey } from '../../../support/collections.js';
 import { pluralize } from '../../../support/text/pluralize.js';
 import { toDuration } from '../../search/generate/draws.js';
 import type { FaultEntry } from '../../search/generate/ingredient.js';
@@ -37,7 +36,7 @@ export async function holdEachRace(
   { found, idle, trace }: TracedSteps,
   maxSteps: number | undefined,
 ): Promise<{ chosen: HeldRace[]; omissions: string[] }> {
-  const storeStepsOf = groupByKey(
+  const storeStepsOf = Map.groupBy(
     found.filter(({ accesses }) => accesses.length > 0),
     ({ operation }) => operation,
   );

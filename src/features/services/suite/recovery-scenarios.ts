@@ -1,4 +1,3 @@
-import { getOrCreate, groupByKey } from '../../../support/collections.js';
 import { pluralize } from '../../../support/text/pluralize.js';
 import { planMembers } from '../../clusters/members/cluster-layout.js';
 import { membersOf } from '../../clusters/members/section.js';
@@ -86,7 +85,7 @@ export async function disturbRecoveries(
 /** Returns the steps at which the suite crashes a member that has more to write, each with that crash as its only fault. */
 function listInterruptingCrashes(inputs: SuiteInputs, model: ServiceModel): FoundStep[] {
   const { allowed } = selectStepFaults(inputs, model);
-  const byScript = groupByKey(allowed, ({ script }) => script);
+  const byScript = Map.groupBy(allowed, ({ script }) => script);
   return chooseSteps(allowed, inputs.maxSteps).chosen.flatMap((step) => {
     const ofRequest = byScript.get(step.script)!.filter((one) => requestTimeOf(one) === requestTimeOf(step));
     const faults = step.faults.filter(({ kind }) => kind === 'crash');
@@ -106,7 +105,7 @@ async function traceRecoveries(context: RecoveryContext, crashes: readonly Found
     const [{ member, title, toFaultEntry }] = crash.faults;
     const trace = await tracer.trace({
       title: `${crash.operation}: ${title}${peer ? `, and of ${peer}` : ''}`,
-      entries: getOrCreate(extended, crash.script, () => extendScript(context, crash)),
+      entries: extended.getOrInsertComputed(crash.script, () => extendScript(context, crash)),
       faults: [{ ...toFaultEntry(), crash: peer ? [member, peer] : member }],
     });
     if (trace === undefined) return void untraced.push(`${crash.operation}: ${title}`);

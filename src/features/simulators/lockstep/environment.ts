@@ -4,7 +4,6 @@ import type { Transport } from '../../../hosts/node-api/transport.js';
 import { stdioVariables } from '../../../hosts/stdio/environment.js';
 import { incarnationUser } from '../../../nats/broker.js';
 import { eventSubject, inSubject, outSubject } from '../../../nats/subjects.js';
-import { getOrCreate } from '../../../support/collections.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { inheritForNode, pickVariables } from '../../../support/processes/inherited-variables.js';
 import { NODE_LINK_FLAGS } from '../../../support/processes/v8-flags.js';
@@ -54,7 +53,7 @@ export function createLinkCommandFactory(): (
   const captured = new Map<string, SharedSettings>();
   const typescriptLaunches = new Map<string, TypeScriptLaunch | undefined>();
   return (command, transport = 'nats', inheritEnv = []) => {
-    const shared = getOrCreate(captured, inheritEnv.join(), () => captureEnvironment(inheritEnv));
+    const shared = captured.getOrInsertComputed(inheritEnv.join(), () => captureEnvironment(inheritEnv));
     const wasi = findWasiLaunch(command, transport);
     const key = JSON.stringify(wasi ? [command, wasi] : command) + transport + shared.key;
     const words = command.join('\0');

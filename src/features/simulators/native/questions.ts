@@ -1,5 +1,4 @@
 import { EVERY_PLACE, type LinkStalls } from '../../../hosts/node-api/stalls.js';
-import { getOrCreate } from '../../../support/collections.js';
 import { type Frame, integerArgument, malformedFrame } from '../lockstep/frames.js';
 import type { Answerer } from '../lockstep/link-process.js';
 import { createStallSites, type StallSite } from '../stalls/sites.js';
@@ -97,7 +96,7 @@ export function createQuestionHandler(
       const record = Buffer.alloc(RECORD_BYTES);
       record.writeUInt32LE(offset, 0);
       record.writeInt32LE(
-        site === undefined ? tableDistance : getOrCreate(numbers, site, () => numbered.push(site) - 1),
+        site === undefined ? tableDistance : numbers.getOrInsertComputed(site, () => numbered.push(site) - 1),
         4,
       );
       record.set([mayPoll ? pollKind : kind, length], 8);

@@ -13,7 +13,6 @@ import {
 } from '../../../../checkers/evidence/protocols/paxos-fields.js';
 import { holdersOf } from '../../../history/groups.js';
 import type { History } from '../../../history/history.js';
-import { getOrCreate } from '../../../support/collections.js';
 import { renderFigure } from './figure.js';
 import { type LogEntry, type LogSlot, renderLogTable } from './log-table.js';
 
@@ -90,7 +89,7 @@ function createSlotIndex() {
   const slots = new Map<string, LogSlot>();
   return {
     add(group: number, number: number, label: string, entry: LogEntry): void {
-      getOrCreate(slots, `${group} ${label}`, () => ({ group, number, label, entries: [] })).entries.push(entry);
+      slots.getOrInsertComputed(`${group} ${label}`, () => ({ group, number, label, entries: [] })).entries.push(entry);
     },
     done: () => [...slots.values()].sort((a, b) => a.number - b.number),
   };

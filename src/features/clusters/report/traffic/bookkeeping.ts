@@ -5,7 +5,6 @@
  */
 
 import { ADAPTER_NAME } from '../../../../history/event.js';
-import { groupByKey } from '../../../../support/collections.js';
 import { serverKindOf } from '../../traffic/protocols.js';
 import { MIN_ROUTINE_COUNT } from './routine.js';
 import type { WireCall, WireTask } from './tasks.js';
@@ -16,7 +15,7 @@ export function findBookkeeping(tasks: readonly WireTask[]): Set<WireCall> {
   // If the clients' protocol is not decoded, all work looks unprompted.
   if (!tasks.some(({ operation }) => operation !== undefined)) return bookkeeping;
   const background = tasks.filter(({ trigger, machine }) => trigger === undefined && machine !== ADAPTER_NAME);
-  const unprompted = groupByKey(
+  const unprompted = Map.groupBy(
     background.flatMap(({ calls }) => calls),
     ({ exchange }) => exchange.request,
   );

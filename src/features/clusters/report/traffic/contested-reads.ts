@@ -1,5 +1,4 @@
 import { ADAPTER_NAME } from '../../../../history/event.js';
-import { groupByKey } from '../../../../support/collections.js';
 import { isStoreProtocol } from '../../traffic/protocols.js';
 import type { WireCall } from './tasks.js';
 import { listResources, readWholeReply, readWholeRequest } from './wire-text.js';
@@ -28,7 +27,7 @@ export function createReadRating(runs: readonly (readonly WireCall[])[]): ReadRa
   );
   const reads = exchanges.filter(({ role, outcome }) => role === 'read' && outcome === 'ok');
   const varying = new Set(
-    [...groupByKey(reads, readWholeRequest)].flatMap(([text, same]) =>
+    [...Map.groupBy(reads, readWholeRequest)].flatMap(([text, same]) =>
       new Set(same.map(readWholeReply)).size > 1 ? text : [],
     ),
   );

@@ -4,7 +4,7 @@ import { escapeTerminal } from '../../../../report/escape.js';
 import { describeExchangeOutcome } from '../../../../report/exchange-text.js';
 import type { LineText } from '../../../../report/explanation/step.js';
 import { formatMilliseconds } from '../../../../report/format.js';
-import { addIfAbsent, getOrCreate } from '../../../../support/collections.js';
+import { addIfAbsent } from '../../../../support/collections.js';
 import { truncateText } from '../../../../support/text/format-text.js';
 import { serverKindOf } from '../../traffic/protocols.js';
 import type { WireActivity } from './rank-tasks.js';
@@ -190,11 +190,11 @@ function foldRepeats(drafts: readonly Draft[]): Draft[] {
   const numbers = new Map<readonly WireCall[] | undefined, number>();
   const texts = new Map<string, number>();
   const numberTransaction = (calls: readonly WireCall[] | undefined) =>
-    getOrCreate(numbers, calls, () => {
+    numbers.getOrInsertComputed(calls, () => {
       const text = calls
         ?.map(({ exchange }) => `${exchange.topic} ${exchange.request} ${exchange.reply} ${exchange.outcome}`)
         .join();
-      return getOrCreate(texts, text ?? '', () => texts.size);
+      return texts.getOrInsertComputed(text ?? '', () => texts.size);
     });
   return drafts.filter((draft) => {
     const { call, activity, deliveries } = draft;
@@ -205,8 +205,7 @@ function foldRepeats(drafts: readonly Draft[]): Draft[] {
     const owner = client === HARNESS ? [client] : [client, start, from, to];
     const key = [owner, isDelivery(call.exchange), call.exchange.content ?? request, reply, outcome];
     // A transaction is repeated only as a whole.
-    const group = getOrCreate(
-      groups,
+    const group = groups.getOrInsertComputed(
       JSON.stringify([...key, deliveries.length, numberTransaction(call.transaction)]),
       () => [],
     );

@@ -9,7 +9,6 @@ import { escapeTerminal } from '../../../../report/escape.js';
 import { describeExchangeOutcome } from '../../../../report/exchange-text.js';
 import { type ExplanationStep, RELEVANCE } from '../../../../report/explanation/step.js';
 import { formatElapsed, formatMilliseconds } from '../../../../report/format.js';
-import { groupByKey } from '../../../../support/collections.js';
 import { serverKindOf } from '../../traffic/protocols.js';
 import { MIN_ROUTINE_COUNT } from './routine.js';
 import {
@@ -53,7 +52,7 @@ export function groupByCaller(exchanges: readonly TrafficExchange[]): ReadonlyMa
   const calls = requests.filter(
     ({ from, to }) => from !== ADAPTER_NAME && groupOf(from) !== groupOf(to) && !servers.has(groupOf(from)),
   );
-  return groupByKey(calls, ({ from }) => from);
+  return Map.groupBy(calls, ({ from }) => from);
 }
 
 /** Shows the requests after which a caller made no progress until `end`. The evidence begins at `begin`. */
@@ -142,7 +141,7 @@ function findStuckRequests(sent: readonly TrafficExchange[], begin: number, end:
   // The capture omits the connects that succeed, so a failed one counts only if that server never answers again.
   const lastSuccesses = new Map(sent.flatMap((one, i) => (hasFailed(one) ? [] : [[groupOf(one.to), i] as const])));
   const work = sent.filter(({ role, to }, i) => role !== 'housekeeping' || i > (lastSuccesses.get(groupOf(to)) ?? -1));
-  return [...groupByKey(work, kindOf).values()]
+  return [...Map.groupBy(work, kindOf).values()]
     .flatMap((alike) => {
       const last = alike.at(-1)!;
       const failures = listFinalFailures(alike);

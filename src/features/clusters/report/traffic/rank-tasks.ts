@@ -1,5 +1,5 @@
 import { ADAPTER_NAME, HARNESS } from '../../../../history/event.js';
-import { addIfAbsent, getOrCreate, groupByKey } from '../../../../support/collections.js';
+import { addIfAbsent } from '../../../../support/collections.js';
 import { findBookkeeping } from './bookkeeping.js';
 import { findEmptyPolls, findIdlePolls, MIN_ROUTINE_COUNT } from './routine.js';
 import type { WireCall, WireOperation, WireTask } from './tasks.js';
@@ -157,7 +157,7 @@ function pairUp(best: readonly WireActivity[], conflicts: readonly Access[][]): 
       .flat()
       .filter((one) => one.activity !== activity);
     const [rival] =
-      [...groupByKey(rivals, (one) => one.activity)].sort(
+      [...Map.groupBy(rivals, (one) => one.activity)].sort(
         ([a, x], [b, y]) => y.length - x.length || b.score - a.score,
       )[0] ?? [];
     const form = activity.operation?.type ?? activity.calls.map(({ shape }) => shape).join();
@@ -174,7 +174,7 @@ function groupIntoActivities(tasks: readonly WireTask[], bookkeeping: ReadonlySe
   const roots = new Map<WireTask | undefined, WireTask>();
   for (const task of tasks) roots.set(task, (task.deadline !== undefined && roots.get(task.parent)) || task);
   return Array.from(
-    groupByKey(tasks, (task) => roots.get(task)!),
+    Map.groupBy(tasks, (task) => roots.get(task)!),
     ([root, own]) => ({
       tasks: own,
       operation: root.operation,
@@ -197,7 +197,7 @@ function findRecurring(activities: readonly WireActivity[]): Set<WireActivity> {
     ({ operation, tasks }) => operation === undefined && tasks[0]!.trigger === undefined,
   );
   return new Set(
-    [...groupByKey(timers, signatureOf).values()].filter(({ length }) => length >= MIN_ROUTINE_COUNT).flat(),
+    [...Map.groupBy(timers, signatureOf).values()].filter(({ length }) => length >= MIN_ROUTINE_COUNT).flat(),
   );
 }
 
@@ -224,7 +224,7 @@ function relateToEvidence(
   );
   const holders = new Map<string, WireActivity[]>();
   for (const [activity, values] of valuesOf)
-    for (const value of values) getOrCreate(holders, value, () => []).push(activity);
+    for (const value of values) holders.getOrInsertComputed(value, () => []).push(activity);
   const raise = (activity: WireActivity | undefined, relatedness: number) => {
     if (activity !== undefined) activity.relatedness = Math.max(activity.relatedness, relatedness);
   };
@@ -297,7 +297,7 @@ function rateValue(value: string): number {
 function findFailures(activities: readonly WireActivity[], { faults }: TrafficClues): Set<WireCall> {
   const slotOf = (member: string, time: number) => `${member} ${Math.floor(time / CUT_SHORT_NS)}`;
   const hits = faults.flatMap(({ time, members }) => members.map((member) => ({ time, slot: slotOf(member, time) })));
-  const slots = groupByKey(hits, ({ slot }) => slot);
+  const slots = Map.groupBy(hits, ({ slot }) => slot);
   const isBeforeFault = ({ exchange: { from, start } }: WireCall) =>
     [start, start + CUT_SHORT_NS].some((moment) =>
       slots.get(slotOf(from, moment))?.some(({ time }) => time >= start && time - start <= CUT_SHORT_NS),
@@ -336,7 +336,7 @@ function findRepeatedWrites(activities: readonly WireActivity[]): Access[][] {
     // Equal replies to two NATS requests differ in their topics.
     return (isDelivery(exchange) && exchange.content) || `${exchange.topic} ${exchange.request}`;
   };
-  return [...groupByKey(writes, keyOf).values()].filter(({ length }) => length > 1 && length <= MAX_RARE);
+  return [...Map.groupBy(writes, keyOf).values()].filter(({ length }) => length > 1 && length <= MAX_RARE);
 }
 
 /** Returns the pairs of calls in which one activity reads data and an overlapping one writes it. */
@@ -344,7 +344,7 @@ function findRaces(activities: readonly WireActivity[]): Access[][] {
   const byResource = new Map<string, Access[]>();
   for (const access of listAccesses(activities).sort((a, b) => a.call.index - b.call.index))
     for (const resource of listResources(access.call.exchange))
-      getOrCreate(byResource, resource, () => []).push(access);
+      byResource.getOrInsertComputed(resource, () => []).push(access);
   const isRace = (first: Access, second: Access) => {
     const roles = [first, second].map(({ call }) => call.exchange.role);
     const overlaps = first.activity !== second.activity && second.activity.start < first.activity.end;

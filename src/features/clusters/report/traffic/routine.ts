@@ -1,6 +1,5 @@
 import { ADAPTER_NAME } from '../../../../history/event.js';
 import type { TrafficExchange } from '../../../../history/exchange.js';
-import { groupByKey } from '../../../../support/collections.js';
 import { groupIntoTasks, type WireCall, type WireTask } from './tasks.js';
 import { isEmptyReply } from './wire-text.js';
 
@@ -13,7 +12,7 @@ export function findIdlePolls(tasks: readonly WireTask[]): Set<WireTask> {
   const isEmpty = ({ exchange }: WireCall) => isEmptyReply(exchange);
   const background = tasks.filter(isBackground);
   const empty = background.map(statementsOf).filter((calls) => calls.every(isEmpty));
-  const shapes = groupByKey(empty.flat(), ({ shape }) => shape);
+  const shapes = Map.groupBy(empty.flat(), ({ shape }) => shape);
   const isPoll = (call: WireCall) =>
     (shapes.get(call.shape)?.length ?? 0) >= MIN_ROUTINE_COUNT &&
     (isEmpty(call) || ['error', 'unanswered'].includes(call.exchange.outcome));
@@ -34,9 +33,9 @@ export function findEmptyPolls(tasks: readonly WireTask[]): Set<WireCall> {
     .sort((a, b) => a.index - b.index);
   const answered = calls.filter(({ exchange, transaction }) => exchange.outcome === 'ok' && transaction === undefined);
   const keyOf = ({ shape, exchange }: WireCall) => `${exchange.from} ${shape} ${exchange.resources}`;
-  const polls = [...groupByKey(answered, ({ exchange }) => exchange.from).values()]
+  const polls = [...Map.groupBy(answered, ({ exchange }) => exchange.from).values()]
     .map((sent) => sent.slice(sent.findLastIndex(({ exchange }) => !isEmptyReply(exchange)) + 1))
-    .flatMap((idle) => [...groupByKey(idle, keyOf).values()])
+    .flatMap((idle) => [...Map.groupBy(idle, keyOf).values()])
     .filter(
       (alike) =>
         alike.length >= MIN_ROUTINE_COUNT && alike.at(-1)!.exchange.start - alike[0].exchange.start >= MIN_POLLING_NS,

@@ -1,6 +1,5 @@
 import { ADAPTER_NAME } from '../../../../history/event.js';
 import type { TrafficExchange } from '../../../../history/exchange.js';
-import { getOrCreate } from '../../../../support/collections.js';
 import { serverKindOf } from '../../traffic/protocols.js';
 import { isDelivery, isEmptyReply, isUndecoded, listWireValues, maskLiterals, stripMemberNumber } from './wire-text.js';
 
@@ -82,7 +81,7 @@ export function groupIntoTasks(
   const waiting = tasks.toReversed();
   const open = new Map<string, WireTask[]>();
   const openTask = (task: WireTask): WireTask => {
-    const ofMachine = getOrCreate(open, task.machine, () => []);
+    const ofMachine = open.getOrInsertComputed(task.machine, () => []);
     if (ofMachine.push(task) > MAX_OPEN_TASKS) ofMachine.splice(findLeastActive(ofMachine, task.start), 1);
     return task;
   };
@@ -164,7 +163,7 @@ function listCalls(exchanges: readonly TrafficExchange[]): WireCall[] {
     if (exchange.transaction === 'end') transactions.delete(connection);
     const { content } = exchange;
     if (content === undefined) return call;
-    const published = getOrCreate(publications, content, () => []);
+    const published = publications.getOrInsertComputed(content, () => []);
     if (isDelivery(exchange)) {
       call.publication = findPublication(exchange, published.slice(-MAX_OPEN_TASKS));
       call.publication?.deliveries?.push(call);

@@ -1,5 +1,4 @@
 import { ADAPTER_NAME } from '../../../../history/event.js';
-import { getOrCreate } from '../../../../support/collections.js';
 import type { WireMessage } from '../../../simulators/network/wire.js';
 import { generalizeSubject, matchesSubject } from '../../traffic/message-pattern.js';
 import { type NatsWireMessage, parseAckSubject } from '../../traffic/nats/message.js';
@@ -61,11 +60,11 @@ export function createJetStreamBacklog(context: WorkContext) {
 }
 
 function streamOf(streams: Streams, name: string): Stream {
-  return getOrCreate(streams, name, (): Stream => ({ subjects: [], consumers: new Map() }));
+  return streams.getOrInsertComputed(name, (): Stream => ({ subjects: [], consumers: new Map() }));
 }
 
 function consumerOf(streams: Streams, stream: string, name: string): Consumer {
-  return getOrCreate(streamOf(streams, stream).consumers, name, createStreamConsumer);
+  return streamOf(streams, stream).consumers.getOrInsertComputed(name, createStreamConsumer);
 }
 
 function storeMessage(

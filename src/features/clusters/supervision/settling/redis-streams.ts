@@ -1,5 +1,4 @@
 import { ADAPTER_NAME } from '../../../../history/event.js';
-import { getOrCreate } from '../../../../support/collections.js';
 import type { WireMessage } from '../../../simulators/network/wire.js';
 import type { RespValue } from '../../traffic/redis/call.js';
 import { isRespError } from '../../traffic/redis/resp.js';
@@ -28,11 +27,9 @@ export function createRedisStreamBacklog({ now, isCaused, isDraining }: WorkCont
   const streams = new Map<string, Map<string, ConsumerGroup>>();
   const groupsOf = (key = '') => [...(streams.get(key)?.values() ?? [])];
   const groupOf = (key: string, name: string) =>
-    getOrCreate(
-      getOrCreate(streams, key, () => new Map<string, ConsumerGroup>()),
-      name,
-      (): ConsumerGroup => ({ unacknowledged: new Map() }),
-    );
+    streams
+      .getOrInsertComputed(key, () => new Map<string, ConsumerGroup>())
+      .getOrInsertComputed(name, (): ConsumerGroup => ({ unacknowledged: new Map() }));
 
   function deliver(key: string, name: string, member: string, entries: RespValue | undefined): void {
     const { unacknowledged } = groupOf(key, name);

@@ -4,7 +4,6 @@ import type {
   PrintedLines,
   PrintedTotal,
 } from '../../../../history/printed-damage.js';
-import { getOrCreate, groupByKey } from '../../../../support/collections.js';
 import { sum } from '../../../../support/numbers.js';
 import { hasSubsetSum } from '../../../../support/subset-sum.js';
 import type { TransferTuple } from '../../reader/transfer-tuple.js';
@@ -66,7 +65,7 @@ export function createDamageFinder(
         : print.filter((one) => one.replica === replica),
     );
     const relevant = chosen.filter(({ account, isImplied }) => !isImplied || groups.has(account));
-    const byGroup = groupByKey(relevant, ({ account }) => groups.get(account) ?? account);
+    const byGroup = Map.groupBy(relevant, ({ account }) => groups.get(account) ?? account);
     const complete = [...byGroup].filter(([key, own]) => typeof key === 'string' || key.accounts.length === own.length);
     const counted = complete.flatMap(([, own]) => own);
     const total = sum(counted.map(({ balance }) => balance));
@@ -98,11 +97,11 @@ export function createDamageFinder(
       const group = linkAccounts(groups, from, to);
       if (!isPending) return;
       group.pending.push(amount);
-      for (const account of [from, to]) getOrCreate(pendingByAccount, account, () => []).push(amount);
+      for (const account of [from, to]) pendingByAccount.getOrInsertComputed(account, () => []).push(amount);
     },
     addBalance(printed) {
       const { account, replica } = printed;
-      const print = getOrCreate(prints, account, () => []);
+      const print = prints.getOrInsertComputed(account, () => []);
       const startsNewPrint = print.some(
         (earlier) => earlier.replica === replica || earlier.replica === undefined || replica === undefined,
       );
@@ -126,7 +125,7 @@ export function createDamageFinder(
 /** Merges the smaller group into the larger, so that each account moves only a few times. */
 function linkAccounts(groups: Map<string, LinkedAccounts>, from: string, to: string): LinkedAccounts {
   const [smaller, larger] = [from, to]
-    .map((account) => getOrCreate(groups, account, () => ({ accounts: [account], pending: [] })))
+    .map((account) => groups.getOrInsertComputed(account, () => ({ accounts: [account], pending: [] })))
     .sort((a, b) => a.accounts.length - b.accounts.length);
   if (smaller === larger) return larger;
   for (const account of smaller.accounts) {
@@ -153,7 +152,7 @@ function describeDisagreement(
   return {
     account: nameOf(first[0].account),
     balances: Array.from(
-      groupByKey(first, ({ balance }) => balance),
+      Map.groupBy(first, ({ balance }) => balance),
       ([balance, own]) => ({ balance, replicas: own.map(({ replica }) => replica!) }),
     ),
     otherAccounts: others.map(([{ account }]) => nameOf(account)),

@@ -1,4 +1,3 @@
-import { groupByKey } from '../../../../support/collections.js';
 import { isSameTransferTuple, type TransferTuple, transferTupleKey } from '../../reader/transfer-tuple.js';
 import type { LedgerRequest, LedgerRequestOf, LedgerValue, LedgerValueOf } from './output-responses.js';
 
@@ -16,7 +15,7 @@ export function isRightResult({ succeeded, tuple }: LedgerValueOf<'transfer'>, t
 
 /** Returns a test for whether an extra is true in a gap. `final` has the balances at the end. */
 export function createExtraTest(transfers: readonly Transfer[], final: LedgerRequest['balances']) {
-  const outcomes = groupByKey(transfers, (transfer) => `${transferTupleKey(transfer)} ${transfer.succeeds}`);
+  const outcomes = Map.groupBy(transfers, (transfer) => `${transferTupleKey(transfer)} ${transfer.succeeds}`);
   return (value: LedgerValue, gap: number): boolean => {
     const around = transfers.slice(Math.max(0, gap - 1), gap + 1);
     if (value.kind === 'block') return true;

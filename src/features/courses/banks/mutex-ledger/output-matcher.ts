@@ -1,4 +1,3 @@
-import { groupByKey } from '../../../../support/collections.js';
 import { isSameTransferTuple } from '../../reader/transfer-tuple.js';
 import {
   areExtrasRegular,
@@ -246,7 +245,7 @@ function reviewExtras(
   );
   const conflict =
     values.find((value) => !used.has(value) && mustBeRight(value) && !isRightExtra(value, gaps[value.at])) ??
-    [...groupByKey(timed, ({ value }) => value.statement).values()]
+    [...Map.groupBy(timed, ({ value }) => value.statement).values()]
       .filter((lines) => new Set(lines.map(({ gap }) => gap)).size === lines.length)
       .flatMap((lines) => findWrongTransferBalance(lines, transfers, final) ?? [])[0] ??
     findWrongBlock(values, used, transfers, Object.keys(final).length);

@@ -1,4 +1,3 @@
-import { groupByKey } from '../../../../support/collections.js';
 import type { AssignmentCommand } from '../../course/assignment.js';
 import { pairsAccountsWithMoney, statesHoldings } from '../../reader/account-pairs.js';
 import { findObservedBalance } from '../../reader/balance-mentions.js';
@@ -97,7 +96,7 @@ export function collectLedgerValues(facts: readonly OutputFact[], sources: reado
   const sourceOf = new Map(sources.map((source) => [source.line, source]));
   /** The blocks since the last title, prompt or other value. */
   let chain: LedgerValueOf<'block'>[] = [];
-  for (const [line, own] of groupByKey(facts, (fact) => fact.line)) {
+  for (const [line, own] of Map.groupBy(facts, (fact) => fact.line)) {
     const source = sourceOf.get(line)!;
     const { text, role, wording } = source;
     // Without words, `{1: 7}` and `[(1, 3)]` differ only in their punctuation.

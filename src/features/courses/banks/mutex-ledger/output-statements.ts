@@ -1,4 +1,3 @@
-import { groupByKey } from '../../../../support/collections.js';
 import { createExtraTest, isRightResult } from './output-extras.js';
 import {
   isCurrentBalance,
@@ -54,7 +53,7 @@ export function matchLedgerOutput(
 /** Groups values by their print statement. Those that are understood, and appear about `expected` times, come first. */
 function rankStatements<One extends LedgerValue>(values: readonly One[], expected: number): One[][] {
   const distance = (group: readonly One[]) => Math.abs(group.length - expected) + 2 * Number(group[0].isGuess);
-  return [...groupByKey(values, ({ statement }) => statement).values()]
+  return [...Map.groupBy(values, ({ statement }) => statement).values()]
     .sort((a, b) => distance(a) - distance(b))
     .slice(0, MAX_STATEMENTS);
 }

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../../support/collections.js';
 import { AssignmentInputError, type InputSettings } from '../../course/assignment.js';
 import { numberedNodes } from '../common/numbered-nodes.js';
 import type { InputCommand, TransferSet } from './input-parser.js';
@@ -109,7 +108,7 @@ export function inferBankLayouts(
       shape.clusters,
       given.items ?? fitItems(items, CLUSTERS, highestAccountOf([set])) ?? items,
     );
-    return getOrCreate(assumed, `${shape.clusters} ${shape.size} ${accounts}`, () => ({
+    return assumed.getOrInsertComputed(`${shape.clusters} ${shape.size} ${accounts}`, () => ({
       ...layoutOf(shape, accounts),
       isAssumed: true,
     }));

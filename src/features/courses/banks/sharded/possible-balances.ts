@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../../support/collections.js';
 import type { TransferTuple } from '../../reader/transfer-tuple.js';
 
 /** An account with more possible balances than this is assumed to allow any. */
@@ -7,7 +6,7 @@ const MAX_BALANCES = 1000;
 /** Tracks the balances that any node may have had at any moment: those that some subset of the transfers gives. */
 export function createPossibleBalances(initialBalance: number) {
   const possible = new Map<string, Set<number>>();
-  const balancesOf = (account: string) => getOrCreate(possible, account, () => new Set([initialBalance]));
+  const balancesOf = (account: string) => possible.getOrInsertComputed(account, () => new Set([initialBalance]));
 
   function addChange(account: string, change: number): void {
     const balances = balancesOf(account);

@@ -1,4 +1,3 @@
-import { groupByKey } from '../../../../support/collections.js';
 import { styleOfLine } from '../../reader/balance-reader.js';
 import { type BalanceTerm, collectBalanceTerms } from '../../reader/balance-terms.js';
 import type { TokenizedLine } from '../../reader/facts.js';
@@ -27,7 +26,7 @@ export function findReadLines(
   sources: readonly TokenizedLine[],
   context: OutputContext & RequestedPrints,
 ): Map<TokenizedLine, PrintedRead | 'request'> {
-  const requested = groupByKey(context.readAccounts, (account) => account);
+  const requested = Map.groupBy(context.readAccounts, (account) => account);
   if (requested.size === 0) return new Map();
   const candidates = sources.flatMap((source, i) => {
     const reply = findReplyLine(sources, i, context);
@@ -35,8 +34,8 @@ export function findReadLines(
     const read = parseRead({ ...source, tokens, wording: `${source.wording} ${reply?.wording ?? ''}` }, context);
     return read === undefined ? [] : [{ source, reply, read }];
   });
-  const statements = [...groupByKey(candidates, ({ source }) => statementOf(source)).values()].filter((lines) =>
-    [...groupByKey(lines, ({ read }) => read.account)].every(
+  const statements = [...Map.groupBy(candidates, ({ source }) => statementOf(source)).values()].filter((lines) =>
+    [...Map.groupBy(lines, ({ read }) => read.account)].every(
       ([account, { length }]) => length <= (requested.get(account)?.length ?? 0),
     ),
   );

@@ -1,5 +1,4 @@
 import { displayNameOfAccount } from '../../../../history/account-names.js';
-import { getOrCreate } from '../../../../support/collections.js';
 import type { OutputContext } from '../../reader/tokens.js';
 import { type TransferTuple, transferTupleKey } from '../../reader/transfer-tuple.js';
 import { accountsOfCommand } from './bank-layout.js';
@@ -34,7 +33,7 @@ export function createSideBalanceFilter(
   /** The accounts of transfers that may have found no majority. */
   const undecided = new Set<string>();
   const balanceOf = (account: string) => current.get(account) ?? initialBalance;
-  const pastOf = (account: string) => getOrCreate(past, account, () => new Set([initialBalance]));
+  const pastOf = (account: string) => past.getOrInsertComputed(account, () => new Set([initialBalance]));
 
   /** Whether the account had the balance, or would have had it with one transfer earlier or later. */
   function isNearPast(account: string, value: number): boolean {
@@ -63,7 +62,7 @@ export function createSideBalanceFilter(
       if (command.kind !== 'transfer') continue;
       possible.addTransfer(command);
       for (const account of [command.from, command.to])
-        getOrCreate(amounts, account, () => new Set()).add(command.amount);
+        amounts.getOrInsertComputed(account, () => new Set()).add(command.amount);
     }
     const sequential = listSequentialReads(commands, balanceOf);
     const decided = new Set(
@@ -214,7 +213,7 @@ function findSideLines(
   const reads = new Map<string, number>();
   let batch = 0;
   for (const command of commands.toReversed()) {
-    if (command.kind === 'transfer') getOrCreate(batches, transferTupleKey(command), () => []).push(batch);
+    if (command.kind === 'transfer') batches.getOrInsertComputed(transferTupleKey(command), () => []).push(batch);
     else batch++;
     if (command.kind === 'read') reads.set(command.account, (reads.get(command.account) ?? 0) + 1);
   }

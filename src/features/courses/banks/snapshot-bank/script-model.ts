@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../../support/collections.js';
 import type { SnapshotCommand } from './script.js';
 
 /** The bank state that follows from the script and the output so far, regardless of any order that they leave open. */
@@ -27,7 +26,7 @@ export function createSnapshotScriptModel(): SnapshotScriptModel {
   const inFlight = new Map<string, { count: number; amount: number }>();
   /** The messages that were sent. `inFlight` differs from them if the output reports a message that was never sent. */
   const queues = new Map<string, (number | 'token')[]>();
-  const queueOf = (node: number, from: number) => getOrCreate(queues, `${node} ${from}`, () => []);
+  const queueOf = (node: number, from: number) => queues.getOrInsertComputed(`${node} ${from}`, () => []);
   const recorded = new Set<number>();
   let tokens = 0;
 

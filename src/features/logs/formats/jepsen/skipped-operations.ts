@@ -2,7 +2,6 @@ import type { History } from '../../../../history/history.js';
 import { addImportWarning, setRuledOutVerdicts, setSkippedWrite } from '../../../../history/import-notes.js';
 import { type LogSource, lineNumberAt } from '../../../../history/logs/source.js';
 import { formatToken, type TokenTable } from '../../../../history/transactions/tokens.js';
-import { getOrCreate } from '../../../../support/collections.js';
 import { createEdnLexer } from '../edn/lexer.js';
 import { IMPORTED_KIND } from '../imported-events.js';
 import { createOperationMap, NO_TOKEN, type OperationMap, readNextOperation } from './operation-map.js';
@@ -11,7 +10,7 @@ import { createOperationMap, NO_TOKEN, type OperationMap, readNextOperation } fr
 export type SkippedOperations = Map<number, number[]>;
 
 export function countSkippedOperation(skipped: SkippedOperations, { f, start }: OperationMap): void {
-  getOrCreate(skipped, f, () => []).push(start);
+  skipped.getOrInsertComputed(f, () => []).push(start);
 }
 
 const READ_NAME = /(^|[-_:])(r|reads?|get|scan|query|count|peek|status)($|[-_])/i;

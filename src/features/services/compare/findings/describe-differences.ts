@@ -2,7 +2,6 @@ import type { StateDifference } from '../../../../../checkers/base/violation-det
 import { maskQuotedData, nameStoredField } from '../../../../history/output-masking.js';
 import { clipWireText } from '../../../../history/secret-fields.js';
 import type { TrialEvent } from '../../../../history/trial-events.js';
-import { groupByKey } from '../../../../support/collections.js';
 import { listWrongCompensations } from '../judgments/compensations.js';
 import type { SerialRuns } from '../serial-runs.js';
 import { type Cell, type ChangedRow, KEY_COLUMN, listColumnValues } from '../state/rows.js';
@@ -30,7 +29,7 @@ export function describeRunDifferences(
 ): StateDifference[] {
   const unexpected = serial.listUnexpectedRoutes(trial);
   const surplus = rows.filter(({ source, sign }) => source.kind === 'call' && sign > 0);
-  const blamed = [...groupByKey(surplus, ({ table }) => table)].flatMap(([route, calls]) =>
+  const blamed = [...Map.groupBy(surplus, ({ table }) => table)].flatMap(([route, calls]) =>
     listWrongCompensations(trial, run, route, (name) => unexpected.includes(name))
       .slice(0, calls.length)
       .map((match, i) => ({ ...match, row: calls[i] })),
@@ -52,10 +51,10 @@ export function describeRunDifferences(
  * trial has them, and -1 if only the serial run has.
  */
 function describeStateDifferences(rows: readonly ChangedRow[]): StateDifference[] {
-  const all = [...groupByKey(rows, ({ table }) => table)].flatMap(([table, tableRows]) =>
+  const all = [...Map.groupBy(rows, ({ table }) => table)].flatMap(([table, tableRows]) =>
     describeTable(table, tableRows),
   );
-  const byTable = groupByKey(
+  const byTable = Map.groupBy(
     all.toSorted((a, b) => rankDifference(a) - rankDifference(b)),
     ({ table }) => table,
   );

@@ -1,5 +1,4 @@
 import type { TrialEvent } from '../../../../history/trial-events.js';
-import { groupByKey } from '../../../../support/collections.js';
 import { findFinalObservation, isAfterResend, listNearestRuns } from '../compare-trial.js';
 import { isResidueInTable } from '../judgments/residue.js';
 import type { SerialRuns } from '../serial-runs.js';
@@ -46,7 +45,7 @@ function hasDoneAllWork(resent: TrialEvent, serial: SerialRuns): boolean {
 
 /** Each table must have a typical name, or differ only by residue, which is a timestamp or a counter of a failed attempt. */
 function looksLikeBookkeeping(difference: readonly ChangedRow[], written: NetState): boolean {
-  const tables = [...groupByKey(difference, ({ table }) => table).values()];
+  const tables = [...Map.groupBy(difference, ({ table }) => table).values()];
   const hasTypicalName = (rows: ChangedRow[]) =>
     listChangedPaths(rows).every(({ path }) => BOOKKEEPING_NAME.test(path));
   return tables.every((rows) => isResidueInTable(rows, written) || hasTypicalName(rows));

@@ -1,5 +1,4 @@
 import type { TrialEvent } from '../../../../history/trial-events.js';
-import { groupByKey } from '../../../../support/collections.js';
 import { isRaceTrial } from '../../model/trials.js';
 import { readAmount } from '../noise/words.js';
 import { type Cell, type ChangedRow, flattenChanges, isReplyCell } from '../state/rows.js';
@@ -52,7 +51,7 @@ export function listCompensations(
 /** Returns the calls that would be compensations if their amounts were right. A report blames these, and not the surplus call. */
 export function listWrongCompensations(...args: Parameters<typeof listCompensations>): Required<CompensationMatch>[] {
   const matches = matchCompensations(...args);
-  return [...groupByKey(matches, ({ later }) => later).values()].flatMap((own) =>
+  return [...Map.groupBy(matches, ({ later }) => later).values()].flatMap((own) =>
     own.every(({ wrongAmount }) => wrongAmount) ? [own[0] as Required<CompensationMatch>] : [],
   );
 }
@@ -104,7 +103,7 @@ export function listNeedlessCompensations(
     const surplus = difference.filter(
       ({ table, source, sign }) => source.kind === 'call' && isUsual(table) && sign > 0,
     );
-    const countsByRoute = Array.from(groupByKey(surplus, ({ table }) => table).values(), ({ length }) => length);
+    const countsByRoute = Array.from(Map.groupBy(surplus, ({ table }) => table).values(), ({ length }) => length);
     // One refund may undo one surplus call on each route, so the largest surplus is the number of justified refunds.
     const justifiedCount = Math.max(0, ...countsByRoute);
     return distinct.slice(justifiedCount);

@@ -1,5 +1,4 @@
 import type { TrialEvent } from '../../../../history/trial-events.js';
-import { groupByKey } from '../../../../support/collections.js';
 import { isRaceTrial, matchesIgnored } from '../../model/trials.js';
 import { LINK_TABLE } from '../noise/id-links.js';
 import type { ChangedRow } from '../state/rows.js';
@@ -62,7 +61,7 @@ export function omitHarmlessRows(
     run.changes.some(({ name }) => name === route) &&
     repeatable.some((pattern) => matchesIgnored(pattern, route));
   const unexplained = omitStartRows(difference, startRows);
-  const rows = [...groupByKey(unexplained, ({ table }) => table)].flatMap(([table, tableRows]) => {
+  const rows = [...Map.groupBy(unexplained, ({ table }) => table)].flatMap(([table, tableRows]) => {
     if (caches.has(table) && tableRows.every(({ sign }) => sign < 0)) return [];
     // `skipsLocked` lists the tables that the trial has read with SKIP LOCKED.
     const skipsLockedRows = trial.skipsLocked?.some((name) => isSameTable(name, table));

@@ -1,4 +1,3 @@
-import { groupByKey } from '../../../../support/collections.js';
 import { sum } from '../../../../support/numbers.js';
 import { TIME_MASK } from '../noise/hide-words.js';
 import { type ChangedRow, KEY_COLUMN } from '../state/rows.js';
@@ -33,7 +32,7 @@ const ONLY_MASKS = /^(?:<[^>]+>|[\W_])+$/;
  * only the trial has it, and -1 if only the serial run has it. `written` is the trial's whole net change, by the text of each row.
  */
 export function isResidue(difference: readonly ChangedRow[], written: NetState): boolean {
-  return [...groupByKey(difference, ({ table }) => table).values()].every((rows) => isResidueInTable(rows, written));
+  return [...Map.groupBy(difference, ({ table }) => table).values()].every((rows) => isResidueInTable(rows, written));
 }
 
 /** Like `isResidue`, for rows that all belong to one table. */

@@ -1,5 +1,4 @@
 import type { TrialEvent, TrialRequest } from '../../../../history/trial-events.js';
-import { groupByKey } from '../../../../support/collections.js';
 import { sum } from '../../../../support/numbers.js';
 import { toReplyRow } from '../noise/replies.js';
 import { ID_MASK, VALUE_MASK } from '../noise/variation.js';
@@ -62,7 +61,7 @@ function listReplyData(request: TrialRequest, serial: SerialRuns): Cell[] {
 function returnsDeletedData(request: TrialRequest, serial: SerialRuns): boolean {
   const returned = toReplyRow(request).cells.flatMap(({ column, value }) => (column === 'status' ? [] : `${value}`));
   return serial.find([request]).some((run) => {
-    const tables = [...groupByKey(serial.rowsOf(run), ({ table }) => table).values()];
+    const tables = [...Map.groupBy(serial.rowsOf(run), ({ table }) => table).values()];
     const shrunk = tables.filter((rows) => sum(rows.map(({ sign }) => sign)) < 0);
     return shrunk.some((rows) =>
       listChangedCells(rows).some(
@@ -78,7 +77,7 @@ function returnsDeletedData(request: TrialRequest, serial: SerialRuns): boolean 
 
 /** Returns the changes of each table in which a run has replaced rows, and has neither added nor removed any. */
 function listUpdatedTables(run: TrialEvent, serial: SerialRuns) {
-  const tables = groupByKey(listRowsOfState(serial.stateOf(run)), ({ table }) => table);
+  const tables = Map.groupBy(listRowsOfState(serial.stateOf(run)), ({ table }) => table);
   return [...tables.values()].filter((rows) => sum(rows.map(({ sign }) => sign)) === 0);
 }
 
@@ -104,7 +103,7 @@ function storesOwnedValue(run: TrialEvent, serial: SerialRuns): boolean {
   // If a row is added only once, as by an upsert, the second request has overwritten nothing, so only updated rows count. But setting
   // a key of a store such as Redis overwrites it, so new keys count too.
   const keys = listRowsOfState(serial.stateOf(run)).filter(({ source }) => source.kind === 'key');
-  const tables = [...groupByKey(keys, ({ table }) => table).values(), ...listUpdatedTables(run, serial)];
+  const tables = [...Map.groupBy(keys, ({ table }) => table).values(), ...listUpdatedTables(run, serial)];
   return tables.some((rows) => {
     const written = listChangedCells(rows).filter(({ count, column }) => count > 0 && column !== KEY_COLUMN);
     return written.some((cell) => isGenerated(cell.value) || run.givenColumns?.includes(pathOfCell(rows[0], cell)));

@@ -1,5 +1,4 @@
 import type { TrialEvent } from '../../../../history/trial-events.js';
-import { groupByKey } from '../../../../support/collections.js';
 import { sum } from '../../../../support/numbers.js';
 import { parseStoredTime } from '../../model/stored-time.js';
 import { type ChangedRow, nameKeyTable, omitPaths, pathOfCell } from '../state/rows.js';
@@ -71,7 +70,7 @@ export function learnBookkeeping(
     findCommonBookkeeping(runs, index, rowsOf, selfRaced).map((path) => ({ path, runs })),
   );
   const paths = new Set<string>();
-  for (const [path, suspectsOfPath] of groupByKey(suspects, (suspect) => suspect.path)) {
+  for (const [path, suspectsOfPath] of Map.groupBy(suspects, (suspect) => suspect.path)) {
     const readGroups = suspectsOfPath.map(({ runs }) => runs);
     if (!loneUpdates.some((runs) => changesDifferently(runs, readGroups, path, rowsOf))) paths.add(path);
   }

@@ -1,5 +1,4 @@
 import type { KnownNoise, TrialEvent } from '../../../../history/trial-events.js';
-import { getOrCreate } from '../../../../support/collections.js';
 import { type CellValue, type ChangedRow, isKeyCell, pathOfCell } from '../state/rows.js';
 import { TIME_MASK } from './hide-words.js';
 import { nameColumn } from './id-counters.js';
@@ -42,7 +41,7 @@ export function learnCounterDuplicates(
   const columns = new Map<string, ColumnRun[]>();
   for (const run of serialRuns.toSorted((a, b) => a.number - b.number))
     for (const [path, values] of groupMaskedValues(rowsOf(run), mask))
-      getOrCreate(columns, path, () => []).push({ run, values });
+      columns.getOrInsertComputed(path, () => []).push({ run, values });
   // `numbered` are the columns that a counter in memory fills. The `holders` of a stored counter are the columns that receive its IDs.
   const holders = new Set(noise.counters.flatMap((counter) => counter.holders.map(({ column }) => column)));
   const rows = holders.size > 0 ? serialRuns.flatMap(rowsOf) : [];
@@ -74,7 +73,8 @@ function groupMaskedValues(rows: readonly ChangedRow[], mask: Mask): Map<string,
     for (const cell of row.cells) {
       const path = pathOfCell(row, cell);
       const masked = mask(path, cell.value);
-      if (masked !== cell.value && masked !== TIME_MASK) getOrCreate(columns, path, () => []).push(String(cell.value));
+      if (masked !== cell.value && masked !== TIME_MASK)
+        columns.getOrInsertComputed(path, () => []).push(String(cell.value));
     }
   return columns;
 }

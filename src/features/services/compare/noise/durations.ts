@@ -1,5 +1,4 @@
 import type { TrialEvent } from '../../../../history/trial-events.js';
-import { getOrCreate } from '../../../../support/collections.js';
 import { sum } from '../../../../support/numbers.js';
 import { type ChangedRow, pathOfCell } from '../state/rows.js';
 import { listWords, readAmount } from './words.js';
@@ -52,7 +51,7 @@ function groupNumbers(rows: readonly ChangedRow[]): Map<string, number[]> {
       // A text with several numbers says more than how long something took.
       const [number, ...others] = listWords(cell.value).filter((word) => /\d/.test(word));
       if (number === undefined || others.length > 0 || !/^\d[\d.,:]*[a-z]*$/i.test(number)) continue;
-      getOrCreate(columns, pathOfCell(row, cell), () => []).push(readAmount(number)!);
+      columns.getOrInsertComputed(pathOfCell(row, cell), () => []).push(readAmount(number)!);
     }
   return columns;
 }

@@ -1,5 +1,4 @@
 import type { TrialEvent } from '../../../../history/trial-events.js';
-import { getOrCreate } from '../../../../support/collections.js';
 import { parseStoredTime } from '../../model/stored-time.js';
 import { type ChangedRow, pathOfCell } from '../state/rows.js';
 import { TIME_MASK } from './hide-words.js';
@@ -47,7 +46,7 @@ export function learnFutureTimes(
     const [first] = runs;
     for (const { clock, times } of runs)
       for (const [path, columnTimes] of times) {
-        const known = getOrCreate(knownByPath, path, () => []);
+        const known = knownByPath.getOrInsertComputed(path, () => []);
         for (const time of columnTimes)
           if (!known.some((other) => other.time === time)) known.push(labelTime(time, clock, known));
         if (!haveSameOffsets(first.times.get(path) ?? [], first.clock, columnTimes, clock)) jittered.add(path);
@@ -84,7 +83,7 @@ function groupTimes(rows: readonly ChangedRow[], mask: Mask): Map<string, number
     for (const cell of row.cells) {
       const path = pathOfCell(row, cell);
       const time = mask(path, cell.value) === TIME_MASK ? parseStoredTime(cell.value) : undefined;
-      if (time !== undefined) getOrCreate(columns, path, () => []).push(time);
+      if (time !== undefined) columns.getOrInsertComputed(path, () => []).push(time);
     }
   for (const times of columns.values()) times.sort((a, b) => a - b);
   return columns;

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../../support/collections.js';
 import { type ChangedRow, extractFieldNames, KEY_COLUMN } from '../state/rows.js';
 import type { Repetitions } from './variation.js';
 
@@ -91,7 +90,7 @@ function learnPatterns(groups: readonly Name[][][]): (name: Name) => string | un
       if (parts === undefined) continue;
       const text = parts.join('');
       if (text !== name.parts.join('')) patterns.set(text, { parts });
-      else getOrCreate(patterns, text, () => ({ parts, nameLength: name.full.length }));
+      else patterns.getOrInsertComputed(text, () => ({ parts, nameLength: name.full.length }));
     }
   }
 

@@ -1,4 +1,3 @@
-import { groupByKey } from '../../../../support/collections.js';
 import { type ChangedRow, listNewKeys } from '../state/rows.js';
 import { listChangedCells } from '../state/states.js';
 import type { Repetitions } from './variation.js';
@@ -20,7 +19,7 @@ const MAX_COLUMNS = 2;
 /** `groups` has the rows of the serial runs, grouped by their requests. Returns a function that removes such counters. */
 export function learnIdBlocks(groups: readonly Repetitions[]): (rows: ChangedRow[]) => ChangedRow[] {
   return (rows) =>
-    [...groupByKey(rows, ({ table }) => table)].flatMap(([table, tableRows]) =>
+    [...Map.groupBy(rows, ({ table }) => table)].flatMap(([table, tableRows]) =>
       isIdBlock(table, tableRows, groups) ? [] : tableRows,
     );
 }

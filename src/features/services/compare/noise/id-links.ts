@@ -1,5 +1,4 @@
 import type { TrialEvent } from '../../../../history/trial-events.js';
-import { getOrCreate, groupByKey } from '../../../../support/collections.js';
 import { type Cell, type ChangedRow, isKeyCell, pathOfCell } from '../state/rows.js';
 import { subtractStates, toNetState } from '../state/states.js';
 import type { Variation } from './variation.js';
@@ -47,7 +46,8 @@ export function learnIdLinks(
   masks: Masks,
 ): (trial: TrialEvent) => ChangedRow[] {
   const mentions = new Map<TrialEvent, Mention[][]>();
-  const mentionsOf = (trial: TrialEvent) => getOrCreate(mentions, trial, () => groupMentions(rowsOf(trial), masks));
+  const mentionsOf = (trial: TrialEvent) =>
+    mentions.getOrInsertComputed(trial, () => groupMentions(rowsOf(trial), masks));
   const repeated = repetitions.filter(({ length }) => length > 1);
 
   /** Returns a link row for each new ID in either column of the reference. */
@@ -86,7 +86,7 @@ function groupMentions(rows: readonly ChangedRow[], { mask, listIds }: Masks): M
     for (const cell of row.cells) {
       const path = pathOfCell(row, cell);
       for (const id of listIds(path, cell.value))
-        getOrCreate(byId, id, () => []).push({ path, isKey: isKeyCell(row, cell), row, unmasked });
+        byId.getOrInsertComputed(id, () => []).push({ path, isKey: isKeyCell(row, cell), row, unmasked });
     }
   }
   return [...byId.values()];
@@ -116,11 +116,11 @@ function findReferences(byId: readonly Mention[][]): Map<string, Reference> {
  */
 function toLinkRow({ from: column, isWeak }: Reference, mentions: readonly Mention[]): ChangedRow {
   const textOf = ({ path, unmasked }: Mention) => `${path} ${unmasked.map((cell) => JSON.stringify(cell)).sort()}`;
-  const distinct = [...groupByKey(mentions, textOf)]
+  const distinct = [...Map.groupBy(mentions, textOf)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .flatMap(([, same]) => (same[0].row.source.kind === 'stream' ? same[0] : same));
   // The cells of several rows become one row, like the elements of an array. So `lines.item` gets the positions [0] and [1].
-  const cells = [...groupByKey(distinct, ({ path }) => path).values()].flatMap((inColumn) =>
+  const cells = [...Map.groupBy(distinct, ({ path }) => path).values()].flatMap((inColumn) =>
     inColumn.flatMap(({ row, unmasked }, i) =>
       unmasked.map((cell) => ({ ...cell, column: pathOfCell(row, cell), position: `[${i}]${cell.position}` })),
     ),

@@ -1,5 +1,4 @@
 import type { TrialEvent, TrialRequest } from '../../../../history/trial-events.js';
-import { getOrCreate, groupByKey } from '../../../../support/collections.js';
 import { type ChangedRow, flattenChanges, flattenReply, omitPaths } from '../state/rows.js';
 import type { RunIndex } from '../state/run-index.js';
 import { listChangedCells, listRowsOfState, type NetState, subtractStates, toNetState } from '../state/states.js';
@@ -47,13 +46,13 @@ export function learnComparedReplies(
 
   const wordsByRun = new Map<TrialEvent, ColumnWord[]>();
   const uncomparedOf = (run: TrialEvent) =>
-    getOrCreate(wordsByRun, run, () => listUncomparedWords(run, storedStateOf(run)));
+    wordsByRun.getOrInsertComputed(run, () => listUncomparedWords(run, storedStateOf(run)));
 
   function areEqual(request: TrialRequest, trial: TrialEvent, serialRequest: TrialRequest, run: TrialEvent): boolean {
     const difference = subtractStates(stateOf(request), stateOf(serialRequest));
     if (difference.length === 0) return true;
-    const stored = [...groupByKey([trial, run].flatMap(uncomparedOf), ({ column }) => column).values()];
-    const fields = [...groupByKey(listChangedCells(difference), ({ column }) => column).values()];
+    const stored = [...Map.groupBy([trial, run].flatMap(uncomparedOf), ({ column }) => column).values()];
+    const fields = [...Map.groupBy(listChangedCells(difference), ({ column }) => column).values()];
     return fields.every((cells) => {
       const [observed, expected] = [1, -1].map((sign) =>
         cells.flatMap(({ value, count }) => (count * sign > 0 ? listWords(value) : [])),
@@ -77,7 +76,7 @@ interface ColumnWord {
 /** Returns the words of the values that a run has changed, but that its compared `state` lacks. */
 function listUncomparedWords({ changes }: TrialEvent, state: NetState): ColumnWord[] {
   const listChangedWords = (rows: readonly ChangedRow[]) =>
-    [...groupByKey(rows, ({ table }) => table).values()]
+    [...Map.groupBy(rows, ({ table }) => table).values()]
       .flatMap(listChangedCells)
       .flatMap(({ column, value }) => listWords(value).map((word) => ({ column, word })));
   const compared = new Set(listChangedWords(listRowsOfState(state)).map(({ column, word }) => `${column} ${word}`));

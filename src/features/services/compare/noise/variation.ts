@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../../support/collections.js';
 import { type CellValue, type ChangedRow, pathOfCell } from '../state/rows.js';
 import { type Column, HOLE, hideWords, type Masked } from './hide-words.js';
 import { areUnrelated, listWords, mayBeTimestamp, mayBeToken, parseTimeWord } from './words.js';
@@ -141,8 +140,8 @@ function groupByColumn(groups: readonly Repetitions[]): Map<string, Map<Repetiti
     for (const [i, rows] of runs.entries())
       for (const row of rows)
         for (const cell of row.cells) {
-          const byGroup = getOrCreate(columns, pathOfCell(row, cell), () => new Map());
-          getOrCreate(byGroup, runs, (): ColumnRuns => runs.map(() => []))[i].push({ value: cell.value, row });
+          const byGroup = columns.getOrInsertComputed(pathOfCell(row, cell), () => new Map());
+          byGroup.getOrInsertComputed(runs, (): ColumnRuns => runs.map(() => []))[i].push({ value: cell.value, row });
         }
   return columns;
 }

@@ -1,5 +1,4 @@
 import type { TrialEvent } from '../../../../history/trial-events.js';
-import { groupByKey } from '../../../../support/collections.js';
 import { parseStoredTime } from '../../model/stored-time.js';
 import { type Cell, type ChangedRow, omitPaths, pathOfCell } from '../state/rows.js';
 import { listNetPaths, listRowsOfState, toNetState } from '../state/states.js';
@@ -44,7 +43,7 @@ function findVisits(run: TrialEvent, rows: readonly ChangedRow[]): string[] {
     row.cells.some(isAddress) &&
     row.cells.every((cell) => isWhereOrWhen(cell) || run.givenColumns?.includes(pathOfCell(row, cell)));
 
-  return [...groupByKey(rows, ({ table }) => table)].flatMap(([table, own]) => {
+  return [...Map.groupBy(rows, ({ table }) => table)].flatMap(([table, own]) => {
     if (own.every(isVisit)) return table;
     // The visit may be a few columns of an existing row, such as the user's.
     const old = own.filter(({ sign }) => sign < 0);

@@ -1,5 +1,4 @@
 import type { StoreChange, StoredRow, TrialEvent } from '../../../../history/trial-events.js';
-import { getOrCreate, groupByKey } from '../../../../support/collections.js';
 import { sum } from '../../../../support/numbers.js';
 import { isRaceTrial, matchesIgnored } from '../../model/trials.js';
 import { type ChangedRow, flattenChanges, nameKeyTable, omitPaths, parseEmbeddedJson } from '../state/rows.js';
@@ -66,11 +65,11 @@ type ChangedJob = LeftJobs & { row: ChangedRow };
 export function learnQueueData(references: readonly TrialEvent[], index: RunIndex): QueueData {
   const listNamespaces = (events: readonly TrialEvent[]) =>
     events.flatMap(({ changes }) => changes.flatMap((change) => recognize(change) ?? []));
-  const byName = groupByKey(listNamespaces(references), ({ queue, prefix }) => `${queue.library} ${prefix}`);
+  const byName = Map.groupBy(listNamespaces(references), ({ queue, prefix }) => `${queue.library} ${prefix}`);
   const known = Array.from(byName.values(), ([first]) => first);
   const ownersByTrial = new Map<TrialEvent, Map<StoreChange, Owner>>();
   const ownersOf = (trial: TrialEvent) =>
-    getOrCreate(ownersByTrial, trial, () => findOwners(trial.changes, [...known, ...listNamespaces([trial])]));
+    ownersByTrial.getOrInsertComputed(trial, () => findOwners(trial.changes, [...known, ...listNamespaces([trial])]));
   const jobsOf = (trial: TrialEvent) => [...ownersOf(trial)].flatMap(([change, owner]) => listJobs(change, owner));
   const countJobs = (trial: TrialEvent, key: string) =>
     sum(jobsOf(trial).map((job) => (keyOfJobs(job) === key ? job.row.sign : 0)));
@@ -101,14 +100,14 @@ export function learnQueueData(references: readonly TrialEvent[], index: RunInde
       // Celery counts a job for tomorrow as taken, so one that a crashed worker has taken is a surplus among those that are compared.
       const countExpected = (key: string) =>
         compared.has(key) ? Math.max(0, ...index.find(trial.requests).map((run) => countJobs(run, key))) : 0;
-      return [...groupByKey(jobsOf(trial), keyOfJobs)].flatMap(([key, [{ queue, table, state }]]) => {
+      return [...Map.groupBy(jobsOf(trial), keyOfJobs)].flatMap(([key, [{ queue, table, state }]]) => {
         const isData = compared.has(key) && (state !== 'taken' || isRaceTrial(trial));
         return !isData && countJobs(trial, key) > countExpected(key) ? { queue, table, state } : [];
       });
     },
     listUses() {
       return Array.from(
-        groupByKey(listOwned(), ([, { queue }]) => queue.library),
+        Map.groupBy(listOwned(), ([, { queue }]) => queue.library),
         ([library, own]) => ({ library, paths: [...new Set(own.map(([change]) => tableOf(change)))].sort() }),
       );
     },
@@ -161,9 +160,9 @@ function matchPlace(
   change: StoreChange,
 ): RegExpExecArray | undefined {
   if (change.kind === 'call' || change.kind === 'answer') return undefined;
-  const match = getOrCreate(wholeNames, pattern, () => new RegExp(`^(?:${pattern.source})$`, `s${pattern.flags}`)).exec(
-    name,
-  );
+  const match = wholeNames
+    .getOrInsertComputed(pattern, () => new RegExp(`^(?:${pattern.source})$`, `s${pattern.flags}`))
+    .exec(name);
   if (match === null || accepts?.(change) === false) return undefined;
   if (fields === undefined) return match;
   const hasFields = (row: StoredRow) => {

@@ -1,6 +1,5 @@
 import type { Header } from '../../../../history/header.js';
 import type { TrialEvent } from '../../../../history/trial-events.js';
-import { getOrCreate } from '../../../../support/collections.js';
 import { matchesIgnored } from '../../model/trials.js';
 import { type Cell, type ChangedRow, isReplyCell, omitPaths } from './rows.js';
 
@@ -34,7 +33,9 @@ export function createRowReader(
   const rowsByTrial = new Map<TrialEvent, ChangedRow[]>();
 
   function isIgnored(path: string): boolean {
-    const patterns = getOrCreate(patternsByPath, path, () => ignore.filter((pattern) => matchesIgnored(pattern, path)));
+    const patterns = patternsByPath.getOrInsertComputed(path, () =>
+      ignore.filter((pattern) => matchesIgnored(pattern, path)),
+    );
     return patterns.length > 0;
   }
 
@@ -49,7 +50,7 @@ export function createRowReader(
   const normalize = (rows: ChangedRow[]) => omitPaths(rows, isIgnored).map(normalizeRow);
   return {
     normalize,
-    readRows: (trial) => getOrCreate(rowsByTrial, trial, () => normalize(flatten(trial))),
+    readRows: (trial) => rowsByTrial.getOrInsertComputed(trial, () => normalize(flatten(trial))),
     listUsedPatterns: () => [...new Set([...patternsByPath.values()].flat())],
   };
 }

@@ -1,5 +1,4 @@
 import type { KnownNoise, TrialEvent, TrialRequest } from '../../../../history/trial-events.js';
-import { groupByKey } from '../../../../support/collections.js';
 
 /**
  * Groups the serial runs by their requests, so that repetitions can be compared with each other. For example, two runs of `book` and
@@ -41,12 +40,12 @@ export function keyOfOrder(requests: readonly Pick<TrialRequest, 'id'>[]): strin
 
 /** `events` may include the observations of trials, which have a `test` (their race or fault) and are not serial runs. */
 export function indexRuns(events: readonly TrialEvent[]): RunIndex {
-  const groupByOrder = (runs: readonly TrialEvent[]) => groupByKey(runs, ({ requests }) => keyOfOrder(requests));
+  const groupByOrder = (runs: readonly TrialEvent[]) => Map.groupBy(runs, ({ requests }) => keyOfOrder(requests));
   const atStage = (runs: readonly TrialEvent[], wanted: TrialEvent['stage']) =>
     runs.filter(({ stage }) => stage === wanted);
   const all = events.filter(({ test, stage }) => test === undefined && (stage === 'settled' || stage === 'late'));
   const byOrder = groupByOrder(all);
-  const byUsualOrder = groupByKey(all, ({ requests }) => keyOfOrder(requests.map((one) => one.overtakes ?? one)));
+  const byUsualOrder = Map.groupBy(all, ({ requests }) => keyOfOrder(requests.map((one) => one.overtakes ?? one)));
   const listGroups = (stage: TrialEvent['stage']) =>
     [...byOrder.values()].map((runs) => atStage(runs, stage)).filter(({ length }) => length > 0);
   return {

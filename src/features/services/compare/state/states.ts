@@ -1,4 +1,3 @@
-import { getOrCreate, groupByKey } from '../../../../support/collections.js';
 import { sum } from '../../../../support/numbers.js';
 import { type Cell, type CellValue, type ChangedRow, pathOfCell } from './rows.js';
 
@@ -21,7 +20,7 @@ export function toNetState(
   for (const row of rows) {
     const cells = row.cells.map((cell) => ({ ...cell, value: mask(pathOfCell(row, cell), cell.value) }));
     const text = JSON.stringify([row.table, cells.map(textOfCell).sort()]);
-    getOrCreate(state, text, () => ({ row: { ...row, cells }, count: 0 })).count += row.sign;
+    state.getOrInsertComputed(text, () => ({ row: { ...row, cells }, count: 0 })).count += row.sign;
   }
   for (const [text, entry] of state)
     if (entry.count === 0) state.delete(text);
@@ -73,7 +72,7 @@ export function listChangedCells(rows: readonly ChangedRow[]): (Cell & { count: 
  * `growth` is the number of rows that the table has gained, and `row` is one of its rows.
  */
 export function listChangedPaths(rows: readonly ChangedRow[]): { path: string; growth: number; row: ChangedRow }[] {
-  return [...groupByKey(rows, ({ table }) => table)].flatMap(([table, tableRows]) => {
+  return [...Map.groupBy(rows, ({ table }) => table)].flatMap(([table, tableRows]) => {
     const row = tableRows[0];
     const growth = sum(tableRows.map(({ sign }) => sign));
     const columns = growth === 0 ? listChangedCells(tableRows).map((cell) => pathOfCell(row, cell)) : [];

@@ -1,6 +1,6 @@
 import type { TrialRequest } from '../../../../history/trial-events.js';
 import type { OperationStep } from '../../../../scenario/scenario.js';
-import { addIfAbsent, getOrCreate } from '../../../../support/collections.js';
+import { addIfAbsent } from '../../../../support/collections.js';
 import { mayDifferInDuration } from '../../compare/noise/durations.js';
 import { isAcknowledged } from '../../compare/serial-runs.js';
 import { trialsOf } from '../../definition/trials.js';
@@ -142,7 +142,7 @@ function listReusableRuns(round: Round, order: Order): RecordedSerialRun[] {
   const { crossTrial, pace } = round.runner;
   if (round.number !== 1 || round.usesFreshMembers || crossTrial.saved === undefined) return [];
   const key = order.length > 0 ? keyOfSerialRun(round, order) : `idle for ${Math.ceil(idleTimeOf(round) / pace.idle)}`;
-  return getOrCreate(crossTrial.saved.serialRuns, key, () => []);
+  return crossTrial.saved.serialRuns.getOrInsertComputed(key, () => []);
 }
 
 /** Returns for how many ns the usual idle run lasts. */

@@ -1,7 +1,6 @@
 import { findReportedError } from '../../../../history/error-table.js';
 import type { KnownNoise, StoreChange, TrialEvent, TrialRequest, TrialTest } from '../../../../history/trial-events.js';
 import type { OperationStep } from '../../../../scenario/scenario.js';
-import { getOrCreate } from '../../../../support/collections.js';
 import { findAnomaly, isFailingAnomaly } from '../../compare/compare-trial.js';
 import { isAcknowledged, studySerialRuns, type Unsteadiness } from '../../compare/serial-runs.js';
 import { flattenChanges, flattenReply, pathOfCell } from '../../compare/state/rows.js';
@@ -281,7 +280,7 @@ export function keyOfSerialRun({ runner }: Round, order: Order): string {
 
 /** Returns the round's own list of the order's traces, to which the caller may append. */
 export function tracesOf(round: Round, order: Order): LoneTrace[] {
-  return getOrCreate(round.traces, keyOfSerialRun(round, order), () => []);
+  return round.traces.getOrInsertComputed(keyOfSerialRun(round, order), () => []);
 }
 
 /** Returns the observations of the serial runs with exactly these requests. */

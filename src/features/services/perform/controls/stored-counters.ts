@@ -1,6 +1,6 @@
 import type { IdCounter, StoreChange, StoredRow } from '../../../../history/trial-events.js';
 import type { OperationStep } from '../../../../scenario/scenario.js';
-import { addIfAbsent, getOrCreate } from '../../../../support/collections.js';
+import { addIfAbsent } from '../../../../support/collections.js';
 import { sum } from '../../../../support/numbers.js';
 import { currentMasker } from '../../../../support/secrets/redact.js';
 import { isStoredRow } from '../../compare/noise/compared-rows.js';
@@ -148,7 +148,7 @@ function groupNewWords(changes: readonly StoreChange[]): WordsByPlace {
   const old = new Set(words.filter(({ row }) => row.sign < 0).map((one) => `${placeOf(one)} ${one.text}`));
   const byPlace: WordsByPlace = new Map();
   for (const one of words)
-    if (!old.has(`${placeOf(one)} ${one.text}`)) getOrCreate(byPlace, placeOf(one), () => []).push(one);
+    if (!old.has(`${placeOf(one)} ${one.text}`)) byPlace.getOrInsertComputed(placeOf(one), () => []).push(one);
   return byPlace;
 }
 

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../../support/collections.js';
 import { sum } from '../../../../support/numbers.js';
 import { membersOf } from '../../../clusters/members/section.js';
 import { isAcknowledged } from '../../compare/serial-runs.js';
@@ -137,7 +136,7 @@ function* testSuspects(round: Round, order: Order, suspects: readonly string[]):
 
 function rememberAsGenerated({ runner }: Round, order: Order, path: string): void {
   for (const { operation } of order)
-    getOrCreate(runner.crossTrial.generatedColumns, path, () => new Set()).add(operation);
+    runner.crossTrial.generatedColumns.getOrInsertComputed(path, () => new Set()).add(operation);
 }
 
 function isRandom(samples: readonly Sample[], path: string): boolean {

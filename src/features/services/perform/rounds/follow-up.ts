@@ -1,5 +1,4 @@
 import type { TrialEvent } from '../../../../history/trial-events.js';
-import { groupByKey } from '../../../../support/collections.js';
 import { sum } from '../../../../support/numbers.js';
 import {
   findAnomaly,
@@ -181,7 +180,7 @@ function* restartWithoutRequest(round: Round, { observations, plan }: Investigat
 /** Returns whether a trial differs in some table only by additional rows, which its request does not write when it runs alone. */
 function hasForeignRow({ serial }: Round, observations: TrialEvent[]): boolean {
   const usual = serial.find(observations[0].requests).map(serial.stateOf);
-  const tables = groupByKey(listNearestRuns(observations, serial)[0]?.rows ?? [], ({ table }) => table);
+  const tables = Map.groupBy(listNearestRuns(observations, serial)[0]?.rows ?? [], ({ table }) => table);
   return [...tables.values()].some((rows) =>
     [...toNetState(rows)].every(([text, { count }]) => count > 0 && !usual.some((state) => state.has(text))),
   );

@@ -1,6 +1,5 @@
 import { isUpdateIn } from '../../../../history/updates.js';
 import type { OperationStep, Scenario } from '../../../../scenario/scenario.js';
-import { groupByKey } from '../../../../support/collections.js';
 import { UNCOMPARED_REASONS, type UncomparedPath } from '../../compare/noise/uncompared.js';
 import { listChangedPaths, listRowsOfState } from '../../compare/state/states.js';
 import { trialsOf } from '../../definition/trials.js';
@@ -65,7 +64,7 @@ export function* previewComparison(
   let isQuiet = false;
   for (const scenario of scenarios) {
     const { races, breaks, reads } = trialsOf(scenario)!;
-    const byOperation = groupByKey(
+    const byOperation = Map.groupBy(
       [...races.flat(), ...breaks].filter(({ follows }) => !follows),
       ({ operation }) => operation,
     );
@@ -140,7 +139,7 @@ function explainUnsteadiness(
 /** Gives each path the first of its reasons. `compared` has the paths whose changes some scenario compares. */
 function mergePaths(found: readonly PreviewedPath[], compared: ReadonlySet<string>): PreviewedPath[] {
   const byReason = (a: PreviewedPath, b: PreviewedPath) => REASONS.indexOf(a.reason) - REASONS.indexOf(b.reason);
-  const merged = Array.from(groupByKey(found, ({ path }) => path).values(), (same): PreviewedPath => {
+  const merged = Array.from(Map.groupBy(found, ({ path }) => path).values(), (same): PreviewedPath => {
     const [{ path, reason, library }] = same.toSorted(byReason);
     // The reason `read` means that read requests change this path. `operations` names them.
     if (reason !== 'read') return { path, reason, ...(library && { library }) };

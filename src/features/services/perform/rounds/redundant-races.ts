@@ -1,6 +1,6 @@
 import type { TrafficExchange } from '../../../../history/exchange.js';
 import type { TrialRequest } from '../../../../history/trial-events.js';
-import { addIfAbsent, groupByKey } from '../../../../support/collections.js';
+import { addIfAbsent } from '../../../../support/collections.js';
 import { isStoreProtocol } from '../../../clusters/traffic/protocols.js';
 import { listWords, splitAtWords } from '../../compare/noise/words.js';
 import { flattenReply } from '../../compare/state/rows.js';
@@ -78,10 +78,10 @@ export function markRedundantPlans(round: Round, tests: PlannedTest[], redundanc
 function chooseHoldsBetweenWrites(round: Round, holds: readonly TrialPlan[]): TrialPlan[] {
   const countWrites = (steps: readonly WireStep[]) =>
     steps.filter(({ effect, accesses }) => effect === 'lasting' && accesses.length > 0).length;
-  return [...groupByKey(holds, ({ requests }) => requests[0])].flatMap(([request, own]) => {
+  return [...Map.groupBy(holds, ({ requests }) => requests[0])].flatMap(([request, own]) => {
     const { steps } = studyLastRequest(round, [request]);
     const indexOf = ({ stepName }: TrialPlan) => steps.findIndex(({ name }) => name === stepName);
-    const stretches = groupByKey(own, (hold) => countWrites(steps.slice(0, indexOf(hold))));
+    const stretches = Map.groupBy(own, (hold) => countWrites(steps.slice(0, indexOf(hold))));
     return [...stretches]
       .filter(([writesBefore]) => writesBefore < Math.max(1, countWrites(steps)))
       .flatMap(([, all]) => {
@@ -141,7 +141,7 @@ function outlineRace(pair: PairOrders): string {
 function createValueHider(argumentWords: readonly string[], otherSteps: readonly WireStep[]) {
   // Only a value that every run of a step has counts. Otherwise equal requests, which have the same runs, would share generated values.
   const shared = new Set(
-    [...groupByKey(otherSteps, ({ name }) => name).values()].flatMap((repeated) => {
+    [...Map.groupBy(otherSteps, ({ name }) => name).values()].flatMap((repeated) => {
       const [first, ...others] = repeated.map((step) => splitStatement(statementOf(step)));
       return first.filter((part) => others.every((parts) => parts.includes(part)));
     }),
@@ -182,7 +182,7 @@ function showsAccesses({ isDecoded, steps }: StudiedOrder): boolean {
 
 /** Returns whether a request has the steps that it has alone, with the same texts, apart from the words that always vary. */
 function actsAsAlone({ allSteps }: StudiedOrder, alone: StudiedOrder): boolean {
-  const usual = groupByKey(alone.allSteps, ({ name }) => name);
+  const usual = Map.groupBy(alone.allSteps, ({ name }) => name);
   const isUsual = ({ name, exchange }: WireStep) =>
     listTexts(exchange).every((text, i) =>
       resembles(text, usual.get(name)?.map((step) => listTexts(step.exchange)[i]) ?? []),
@@ -198,7 +198,7 @@ function listTexts({ protocol, topic = '', request, reply = '', details = '' }: 
 /** Returns whether a text has each word at least as often as one of the usual texts does. If those are equal, it must be equal too. */
 function resembles(text: string, usual: readonly string[]): boolean {
   if (usual.every((one) => one === usual[0])) return text === usual[0];
-  const [own, ...others] = [text, ...usual].map((one) => groupByKey(listWords(one), (word) => word));
+  const [own, ...others] = [text, ...usual].map((one) => Map.groupBy(listWords(one), (word) => word));
   const count = (words: typeof own, word: string) => words.get(word)?.length ?? 0;
   return [...others[0].keys()].every((word) => others.some((words) => count(words, word) <= count(own, word)));
 }

@@ -3,7 +3,7 @@ import type { TrialEvent, TrialRequest } from '../../../../history/trial-events.
 import { isUpdateIn } from '../../../../history/updates.js';
 import { faultModelOf } from '../../../../scenario/conditions.js';
 import type { OperationStep } from '../../../../scenario/scenario.js';
-import { addIfAbsent, groupByKey } from '../../../../support/collections.js';
+import { addIfAbsent } from '../../../../support/collections.js';
 import { joinWithAnd } from '../../../../support/text/format-text.js';
 import { membersOf } from '../../../clusters/members/section.js';
 import { RUNS_TO_CONTEST } from '../../compare/noise/bookkeeping.js';
@@ -264,7 +264,7 @@ function noteUnseenWrites(round: Round, { request, allSteps, groupOf }: StudiedR
 
 /** A race proves little if neither request changes anything, or if one is refused in every serial run. So it is reported as untested. */
 function noteUntestedPairs(round: Round, races: readonly OperationStep[][]): void {
-  for (const [subject, pairs] of groupByKey(races, subjectOf)) {
+  for (const [subject, pairs] of Map.groupBy(races, subjectOf)) {
     const alwaysRefused = pairs.map((pair) => pair.find((request) => !isEverAcknowledged(round, request, pair)));
     if (!pairs.flat().some((request) => hasEffect(round, request)))
       noteOmission(round, `${subject} in a state in which neither changes anything`);

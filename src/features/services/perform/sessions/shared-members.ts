@@ -3,7 +3,6 @@ import type { StoreChange, TrialRequest } from '../../../../history/trial-events
 import { createStepExecutor, stepExecutorPortsOf } from '../../../../run/drivers/steps.js';
 import { listStepOperations } from '../../../../run/expectations.js';
 import type { OperationStep, Scenario, ScenarioStep } from '../../../../scenario/scenario.js';
-import { groupByKey } from '../../../../support/collections.js';
 import { isAcknowledged, isUpdateRequest } from '../../compare/serial-runs.js';
 import { listTrialRequests, trialsOf } from '../../definition/trials.js';
 import { serviceWaitsOf } from '../../waits.js';
@@ -225,7 +224,7 @@ function listOperations(scenario: Scenario): string[] {
 
 /** Returns the tables and keys whose change is in only one of the lists. A request may undo an earlier change, as a cancellation does. */
 function listDifferingNames(before: readonly StoreChange[], after: readonly StoreChange[]): string[] {
-  const byText = groupByKey([...before, ...after], canonicalJson);
+  const byText = Map.groupBy([...before, ...after], canonicalJson);
   return [...new Set([...byText.values()].flatMap((equal) => (equal.length === 1 ? equal[0].name : [])))];
 }
 

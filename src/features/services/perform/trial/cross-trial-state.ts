@@ -1,6 +1,5 @@
 import { canonicalJson } from '../../../../history/json/exact-json.js';
 import type { KnownNoise, StoreChange, TrialEvent } from '../../../../history/trial-events.js';
-import { getOrCreate } from '../../../../support/collections.js';
 import type { UnmovedCounters } from '../../../clusters/adapter/api/adapter-protocol.js';
 import type { DataSource } from '../../plan/unseen-writes.js';
 import type { EventRange } from './excerpt.js';
@@ -112,7 +111,10 @@ export function createCrossTrialState(
     trialCount: 0,
     faultCount: run.scenario.faults.length,
     idOf: ({ operation, arguments: args, follows = false, overtakes }) =>
-      getOrCreate(ids, canonicalJson([operation, args, follows, overtakes?.step.name ?? '']), () => ids.size + 1),
+      ids.getOrInsertComputed(
+        canonicalJson([operation, args, follows, overtakes?.step.name ?? '']),
+        () => ids.size + 1,
+      ),
     traffic: watchTrialTraffic(members.wire),
     derivedPaths: new Map(),
     noise: { choices: [], numbered: [], counters: [] },

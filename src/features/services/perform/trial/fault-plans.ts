@@ -1,6 +1,5 @@
 import { faultModelOf } from '../../../../scenario/conditions.js';
 import type { Scenario } from '../../../../scenario/scenario.js';
-import { groupByKey } from '../../../../support/collections.js';
 import { listSparedMembers } from '../../../clusters/members/section.js';
 import { type ScenarioTrials, trialsOf } from '../../definition/trials.js';
 import { isAdapterRequest } from '../../model/conflicts.js';
@@ -80,12 +79,12 @@ function listRedundantLosses(studied: StudiedRequest): WireStep[] {
   const { steps } = studied;
   const boundaries = steps.filter(({ exchange, accesses }) => exchange.role === 'transaction' && accesses.length === 0);
   const endOf = (step: WireStep) => findTransactionEnd(studied, step);
-  const readsByTransaction = groupByKey(
+  const readsByTransaction = Map.groupBy(
     steps.filter((step) => step.isRead && endOf(step) !== undefined),
     endOf,
   );
   return [boundaries, ...readsByTransaction.values()].flatMap((some) =>
-    [...groupByKey(some, ({ route, exchange }) => `${route} ${exchange.message}`).values()].flatMap((same) =>
+    [...Map.groupBy(some, ({ route, exchange }) => `${route} ${exchange.message}`).values()].flatMap((same) =>
       same.slice(1),
     ),
   );

@@ -2,7 +2,6 @@ import { userOfArguments } from '../../../../history/event.js';
 import type { StoreChange, StoredRow, TrialRequest } from '../../../../history/trial-events.js';
 import type { OperationStep } from '../../../../scenario/scenario.js';
 import { isPlainMap } from '../../../../scenario/system-file/source.js';
-import { getOrCreate } from '../../../../support/collections.js';
 import type { OperationCompletion, OperationRequest } from '../../../../system/clients/session.js';
 import { describeTrialReply } from '../../compare/trial-results.js';
 import { listTrialRequests, trialsOf } from '../../definition/trials.js';
@@ -83,7 +82,7 @@ export function listReplacements(kind: StoreChange['kind'], before: ReplyTables,
 /** Each list in a result becomes a table, so that its order does not count. The rest is one row, with null in place of each list. */
 function addAsRows(tables: ReplyTables, name: string, result: unknown): void {
   const add = (table: string, value: unknown) =>
-    getOrCreate(tables, table, () => []).push(isPlainMap(value) ? value : { value });
+    tables.getOrInsertComputed(table, () => []).push(isPlainMap(value) ? value : { value });
   function withoutLists(value: unknown, path: string): unknown {
     if (isPlainMap(value))
       return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, withoutLists(one, `${path}.${key}`)]));

@@ -2,7 +2,7 @@ import { ADAPTER_NAME } from '../../../../history/event.js';
 import type { TrafficExchange } from '../../../../history/exchange.js';
 import type { StoreChange } from '../../../../history/trial-events.js';
 import type { Scenario } from '../../../../scenario/scenario.js';
-import { addIfAbsent, groupByKey } from '../../../../support/collections.js';
+import { addIfAbsent } from '../../../../support/collections.js';
 import { membersOf } from '../../../clusters/members/section.js';
 import { createGroupLookup } from '../../model/wire-steps.js';
 
@@ -55,7 +55,7 @@ export function listStubCalls(
     return { name, row: { path, body: parseForm(body) ?? body, reply: reply?.replace(/^\d+ ?/, '') } };
   });
   return Array.from(
-    groupByKey(calls, ({ name }) => name),
+    Map.groupBy(calls, ({ name }) => name),
     ([name, own]) => ({
       name,
       kind: 'call',

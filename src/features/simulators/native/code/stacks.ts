@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { getOrCreate } from '../../../../support/collections.js';
 import { readElfSections } from './elf.js';
 import { listElfFunctions } from './functions.js';
 import { nameStallPlaces, type StallPlace } from './places.js';
@@ -10,7 +9,7 @@ const places = new Map<string, StallPlace | undefined>();
 /** Returns " at PLACE" for the payload of a `stack` frame, preferring the program's own code, or ''. */
 export function describeStack(stack = ''): string {
   const lines = stack.split('\n').filter(Boolean);
-  const placeOf = (line: string) => getOrCreate(places, line, () => findPlace(line));
+  const placeOf = (line: string) => places.getOrInsertComputed(line, () => findPlace(line));
   const line = lines.find((one) => placeOf(one)?.isLibrary === false) ?? lines[0];
   const place = line && placeOf(line);
   if (!place) return '';

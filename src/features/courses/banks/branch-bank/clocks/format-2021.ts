@@ -1,4 +1,3 @@
-import { getOrCreate, groupByKey } from '../../../../../support/collections.js';
 import type { BankFile } from '../bank-file.js';
 import {
   type BranchHistoryBuilder,
@@ -143,7 +142,7 @@ function checkStages(
   others: number,
   { reportError }: BranchHistoryBuilder,
 ): void {
-  const byRequest = groupByKey(stages, ({ request }) => request);
+  const byRequest = Map.groupBy(stages, ({ request }) => request);
   for (const [request, { branch, interface: name, change }] of requests) {
     const all = byRequest.get(request) ?? [];
     const atOrigin = all.filter((stage) => stage.branch === branch);
@@ -306,8 +305,8 @@ function ackSendersByClock(stages: readonly Stage[]): Map<number, (number | unde
   const ackSenders = new Map<number, (number | undefined)[]>();
   const executed = stages.filter(({ isPropagated, stage }) => isPropagated && stage === 'execute');
   for (const { request, branch } of executed.toSorted((a, b) => a.clock - b.clock))
-    getOrCreate(ackSenders, request, () => []).push(branch);
-  const byRequest = groupByKey(stages, ({ request }) => request);
+    ackSenders.getOrInsertComputed(request, () => []).push(branch);
+  const byRequest = Map.groupBy(stages, ({ request }) => request);
   for (const [request, from] of ackSenders) {
     const all = byRequest.get(request)!;
     const ackCount = all.filter(({ isPropagated, stage }) => isPropagated && stage === 'response').length;

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../../../support/collections.js';
 import {
   type BranchHistoryBuilder,
   type BranchMessageRef,
@@ -166,7 +165,7 @@ export function interleaveEventLists(
 
   function addInFlight(key: string, message: BranchMessageRef): void {
     pendingSends.set(key, (pendingSends.get(key) ?? 0) - 1);
-    getOrCreate(inFlight, key, () => []).push(message);
+    inFlight.getOrInsertComputed(key, () => []).push(message);
   }
 }
 

@@ -1,5 +1,4 @@
 import { JOINT_ACCOUNT } from '../../../../../banks/branch-bank/config.js';
-import { getOrCreate } from '../../../../../support/collections.js';
 import { type BranchHistoryBuilder, type BranchMessageRef, outputBranchName } from '../history-builder.js';
 
 /** A request as the input defines it. */
@@ -32,8 +31,8 @@ export function createRequestEmitter(
     },
     emitApply(name: string, request: number): void {
       const { branch, change } = requests.get(request)!;
-      const own = getOrCreate(sequences, branch, () => new Map());
-      const seq = getOrCreate(own, request, () => own.size + 1);
+      const own = sequences.getOrInsertComputed(branch, () => new Map());
+      const seq = own.getOrInsertComputed(request, () => own.size + 1);
       history.apply(name, {
         by: outputBranchName(branch),
         seq,

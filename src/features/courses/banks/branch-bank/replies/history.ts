@@ -1,6 +1,5 @@
 import { JOINT_ACCOUNT } from '../../../../../banks/branch-bank/config.js';
 import type { PrintedDisagreement } from '../../../../../history/printed-damage.js';
-import { groupByKey } from '../../../../../support/collections.js';
 import { createDamageFinder } from '../../common/damage-finder.js';
 import { normalizeAmount, parseMinorUnits } from '../../common/decimal.js';
 import type { BankFile, BankFileCustomer, BankFileEvent } from '../bank-file.js';
@@ -54,7 +53,7 @@ export function historyFromBranchReplies(
     id: customer.id,
     requests: matchReplies(customer, repliesFor(customer, customers, replies.get(customer.id) ?? []), input, history),
   }));
-  const entries = groupByKey(parsed, ({ id }) => id);
+  const entries = Map.groupBy(parsed, ({ id }) => id);
   const sessions = ids.map((id) =>
     entries
       .get(id)!
