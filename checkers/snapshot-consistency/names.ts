@@ -43,8 +43,11 @@ export const snapshotNamesOf = oncePerHistory((history): SnapshotNames => {
   countOff(records, () => '');
   countOff(channels, (row) => history.body(row).from);
   const markerNames = new Map<number, string | undefined>();
-  const isOutOfOrder = (row: number) =>
-    markerNames.getOrInsertComputed(numbers.get(row)!, () => givenAt(row)) !== givenAt(row);
+  function isOutOfOrder(row: number): boolean {
+    const number = numbers.get(row)!;
+    markerNames.set(number, markerNames.get(number) ?? givenAt(row));
+    return markerNames.get(number) !== givenAt(row);
+  }
   // A request or a reply may have a name that the numbering does not know, so it is left out.
   return { nameAt: (row) => numbers.get(row)?.toString(), isAmbiguous: markers.some(isOutOfOrder) };
 });

@@ -59,8 +59,9 @@ export function createMemberTerminals(plan: MembersPlan, ports: MemberTerminalPo
     },
     serve(call, reply) {
       const key = `${call.console} ${call.session}`;
-      const shared = consolesBySession.getOrInsertComputed(key, () => latest.get(call.console)?.shared);
+      const shared = consolesBySession.get(key) ?? latest.get(call.console)?.shared;
       if (call.do === 'end') consolesBySession.delete(key);
+      else consolesBySession.set(key, shared);
       if (shared !== undefined) shared.serve(call, reply);
       else reply({ consoleReply: call.id, error: `${call.console} has not started` });
     },
