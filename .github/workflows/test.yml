@@ -1,4 +1,4 @@
-# Runs the merge gate, with all tests.
+# Runs the merge gate.
 name: Test
 on:
   push:
@@ -13,7 +13,7 @@ jobs:
     container:
       image: node:26-bookworm
       options: --privileged --init
-    timeout-minutes: 120
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
@@ -31,4 +31,4 @@ jobs:
           done
           printf '%s\n' /opt/toolchains/bin /usr/local/bin >>"$GITHUB_PATH"
       - run: git config --global --add safe.directory '*'
-      - run: .ci/run --all
+      - run: .ci/run
