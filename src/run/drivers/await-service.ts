@@ -9,8 +9,9 @@
 import type { ReplyClass } from '../../../checkers/evidence/calls/classify-reply.js';
 import { probeClientOf } from '../../history/event.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
+import { splitMix } from '../../system/clients/mix.js';
 import type { DriverContext } from './driver.js';
-import { type RequestGenerator, splitMix } from './requests.js';
+import type { RequestGenerator } from './requests.js';
 
 export type ServicePorts = Pick<
   DriverContext,

@@ -3,10 +3,11 @@ import { isOwnErrorCode } from '../../history/error-codes.js';
 import { isTurnedAwayCode } from '../../history/update-keys.js';
 import { isUpdate } from '../../history/updates.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
+import { splitMix } from '../../system/clients/mix.js';
 import type { OperationCompletion, OperationRequest } from '../../system/clients/session.js';
 import type { Patience } from '../patience.js';
 import type { DriverContext } from './driver.js';
-import { type RequestGenerator, splitMix } from './requests.js';
+import type { RequestGenerator } from './requests.js';
 import type { TroubledKey } from './troubled-keys.js';
 
 export type CalmPorts = Pick<

@@ -1,8 +1,8 @@
 import { isFinalAnswerCode } from '../../history/error-codes.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
+import { splitMix } from '../../system/clients/mix.js';
 import type { OperationCompletion, OperationRequest } from '../../system/clients/session.js';
 import type { DriverContext } from './driver.js';
-import { splitMix } from './requests.js';
 
 export type EpisodePorts = Pick<
   DriverContext,

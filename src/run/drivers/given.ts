@@ -5,12 +5,12 @@ import { listReferences, sourceOfReference } from '../../history/references.js';
 import { clipWireText } from '../../history/secret-fields.js';
 import { keyedRandom } from '../../hosts/node-api/random.js';
 import type { Scenario } from '../../scenario/scenario.js';
+import { createSharedDraw } from '../../system/clients/mix.js';
 import { nodesServing } from '../../system/clients/operation.js';
 import type { ClientSession, OperationCompletion, OperationRequest } from '../../system/clients/session.js';
 import type { GivenWaits } from '../runner/participants.js';
 import { classifyCompletion } from './completion-class.js';
 import type { DriverContext, UndoRequests } from './driver.js';
-import { createSharedDraw } from './requests.js';
 
 /** The pause before all nodes are tried again, in ns. */
 const RETRY_PAUSE = 500e6;

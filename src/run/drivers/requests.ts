@@ -6,6 +6,7 @@ import { isUpdate } from '../../history/updates.js';
 import { keyedRandom, pickWeighted } from '../../hosts/node-api/random.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
 import { accountsByCluster, areNodeAccounts, createAccountSampler } from '../../system/clients/account-sampler.js';
+import { splitMix } from '../../system/clients/mix.js';
 import { accountsInArguments, nodesServing, transferShareOf } from '../../system/clients/operation.js';
 import type { OperationCompletion, OperationRequest } from '../../system/clients/session.js';
 import { createStickyContacts, nodeAfter } from '../../system/clients/sticky-contacts.js';
@@ -219,13 +220,6 @@ function createKeyOwners({ singleWriterKeys: share = 0, clients }: ScenarioWorkl
     );
 }
 
-/** Returns the names of the operations that a mix uses, by whether they may change the state. */
-export function splitMix(mix: ScenarioWorkload['mix'], operations: WorkloadContext['operations']) {
-  const used = Object.keys(mix).filter((name) => mix[name]! > 0);
-  const updates = used.filter((name) => isUpdate({ do: name }, operations[name]!.readOnly));
-  return { updates, reads: used.filter((name) => !updates.includes(name)) };
-}
-
 /** Replaces most draws with one number per purpose and period. Half of those numbers are at an end of the range. */
 function shareDraws(draw: (purpose: string) => number, seed: number, period: number): typeof draw {
   return (purpose) => {
@@ -233,14 +227,4 @@ function shareDraws(draw: (purpose: string) => number, seed: number, period: num
     const stretched = 2 * keyedRandom(seed, purpose, `period ${period}`)(0) - 0.5;
     return Math.min(Math.max(stretched, 0), 1 - 2 ** -32);
   };
-}
-
-/**
- * Returns the draws of one scripted request. The nth choice of every operation gets the same number, so that operations meet on one
- * key or account. Successive choices are far apart, so that `from` differs from `to`, and the first few avoid the ends of a range,
- * such as an amount of 0.
- */
-export function createSharedDraw(): (purpose: string) => number {
-  const choices = new Map<string, number>();
-  return (purpose) => choices.getOrInsertComputed(purpose, () => (0.65 + 0.618 * choices.size) % 1);
 }

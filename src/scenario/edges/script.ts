@@ -1,6 +1,6 @@
 /** Writes the steps of an edge scenario. If the specification fixes the results, a model of the balances supplies them. */
 
-import { createLatestWrites } from '../../run/drivers/read-back.js';
+import { createLatestWrites } from '../../system/clients/latest-writes.js';
 import {
   type ClusterOptions,
   clientAt,

@@ -4,8 +4,8 @@
  * first node. The other runs have many clients and take longer, in case each update first waits for the missing node.
  */
 
-import { splitMix } from '../../../run/drivers/requests.js';
 import { sum } from '../../../support/numbers.js';
+import { splitMix } from '../../../system/clients/mix.js';
 import { toDuration } from './draws.js';
 import { listServingNodes } from './fault-entries.js';
 import { drawRunBasis, type GeneratedScenario, generateIncident, type RunBasis } from './generate.js';

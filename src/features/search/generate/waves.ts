@@ -3,8 +3,8 @@
  * during each other's first messages. In the later waves, two members hear from each other later than from the rest.
  */
 
-import { splitMix } from '../../../run/drivers/requests.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import { splitMix } from '../../../system/clients/mix.js';
 import { toDuration } from './draws.js';
 
 /** How far apart the requests of each wave are, in operation lengths. */

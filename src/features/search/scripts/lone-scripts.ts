@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { splitMix } from '../../../run/drivers/requests.js';
+import { splitMix } from '../../../system/clients/mix.js';
 import type { Preparation, ScriptContext } from './script-context.js';
 import { chooseMembers, createScriptWriter } from './script-writer.js';
 

@@ -1,7 +1,7 @@
 import { USER_ARGUMENT } from '../../../history/event.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import { listReferences, sourceOfReference } from '../../../history/references.js';
-import { listReadsOfUpdate } from '../../../run/drivers/read-back.js';
+import { listReadsOfUpdate } from '../../../system/clients/latest-writes.js';
 import { listScriptedOperations } from '../../search/scripts/lone-scripts.js';
 import type { ScriptContext } from '../../search/scripts/script-context.js';
 import { chooseMembers, createScriptWriter, mayChangeMember } from '../../search/scripts/script-writer.js';
