@@ -36,7 +36,7 @@ import type { UnmetExpectation } from './result.js';
 import { testbedOf } from './testbed.js';
 import { findUnsupportedFeature } from './unsupported-features.js';
 
-/** The obligations of a run that need its parsed scenario. The others are in checkers/core/obligations. */
+/** The obligations of a run that need its parsed scenario. The others are in checkers/verdict/obligations. */
 
 /** Notes the parts of a plan that chance or the length of the run has left out. */
 export function listPlanObligations(scenario: Scenario, history: History, author: ScenarioAuthor): Obligation[] {

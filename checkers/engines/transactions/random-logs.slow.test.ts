@@ -98,7 +98,7 @@ function measureSearch(log: Transactions, level: IsolationLevel): string {
 }
 
 const catalogOf = (name: string) =>
-  join(PACKAGE_ROOT, 'checkers/serializability/testdata', `random-logs-${name}.golden.txt`);
+  join(PACKAGE_ROOT, 'checkers/engines/transactions/testdata', `random-logs-${name}.golden.txt`);
 
 test('finds the concurrent conflicts that a comparison of all pairs of operations finds', () => {
   const found = Array.from({ length: 300 }, (_, seed) => {

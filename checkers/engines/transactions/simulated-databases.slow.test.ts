@@ -60,6 +60,6 @@ test('verdicts and step counts for simulated databases match the golden file', (
       ),
   );
   const actual = `Verdict/steps at each level. P: pass, U: unknown, Fn: fail with n anomalies. Levels: ${Object.keys(ISOLATION_LEVELS).join(', ')}\n${rows.join('')}`;
-  const file = join(PACKAGE_ROOT, 'checkers', 'serializability', 'testdata', 'simulated-databases.golden.txt');
+  const file = join(PACKAGE_ROOT, 'checkers/engines/transactions/testdata', 'simulated-databases.golden.txt');
   expectGolden(file, actual);
 });

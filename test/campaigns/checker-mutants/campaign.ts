@@ -1,11 +1,16 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { createSeedTally } from '../../../src/features/search/explore/tally.js';
 import { sum } from '../../../src/support/numbers.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import { listPropertyTests, PROPERTY_FOLDERS, SHARED_CHECKER_TESTS } from '../../support/checkers/named-properties.js';
+import {
+  listPropertyCheckers,
+  listPropertyTests,
+  PROPERTY_FOLDERS,
+  SHARED_CHECKER_TESTS,
+} from '../../support/checkers/named-properties.js';
 import { findMutationSites } from '../../support/mutation-sites.js';
 import type { Campaign } from '../campaign.js';
 import type { SourceMutant } from './bundle.js';
@@ -93,7 +98,7 @@ function shuffleMutants(mutants: readonly SourceMutant[], seed: number): SourceM
 }
 
 function selectPropertyTests(property: string): TestSelection[] {
-  const ownTitles = new RegExp(PROPERTY_FOLDERS[property].map((folder) => basename(folder)).join('|'));
+  const ownTitles = new RegExp(listPropertyCheckers(property).join('|'));
   return listPropertyTests(PACKAGE_ROOT, property).map((file) => ({
     file,
     titles: SHARED_CHECKER_TESTS.includes(file) ? ownTitles : /^/,

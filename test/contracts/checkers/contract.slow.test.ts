@@ -6,7 +6,7 @@ import {
   findCheckerContractProblems,
   loadCheckerFixtures,
 } from '../../../src/api/test-checker.js';
-import { CHECKER_PARENTS, testdataOf } from '../../support/checkers/checker-folder.js';
+import { CHECKER_PARENTS, folderNameOf, testdataOf } from '../../support/checkers/checker-folder.js';
 import { checkCorruptedHistory } from '../../support/checkers/corrupted-histories.js';
 
 /** The contract that every checker must meet, whatever it checks. These tests run for each checker in the registry. */
@@ -18,10 +18,10 @@ test('every registered checker has a folder with checker.ts and testdata, and ev
     CHECKER_PARENTS.flatMap((parent) =>
       readdirSync(parent).filter((folder) => existsSync(join(parent, folder, entry))),
     ).sort();
-  const names = ORIGINALS.map(({ name }) => name);
+  const names = ORIGINALS.map(({ name }) => folderNameOf(name));
   expect(Object.values(CHECKERS).map(({ name }) => name)).toEqual(Object.keys(CHECKERS));
-  // `core` defines the Checker interface in its checker.ts, and `diagnosis` has a golden file in its testdata.
-  expect(foldersWith('checker.ts')).toEqual([...names, 'core'].sort());
+  // `base` defines the Checker interface in its checker.ts, and `diagnosis` has a golden file in its testdata.
+  expect(foldersWith('checker.ts')).toEqual([...names, 'base'].sort());
   expect(foldersWith('testdata')).toEqual([...names, 'diagnosis'].sort());
 });
 

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { CHECKERS } from '../../../checkers/registry.js';
 import { runChecker } from '../../../checkers/verdict/run-checker.js';
 import type { History } from '../../../src/history/history.js';
@@ -8,7 +8,7 @@ import { parseHistory } from '../../../src/history/io/read.js';
 import { testdataOf } from '../../support/checkers/checker-folder.js';
 import { formatWholeVerdict } from '../../support/checkers/format-verdict.js';
 import { CHANGE_KINDS, sampleChanges } from '../../support/checkers/history-variants.js';
-import { PROPERTY_FOLDERS } from '../../support/checkers/named-properties.js';
+import { listPropertyCheckers, PROPERTY_FOLDERS } from '../../support/checkers/named-properties.js';
 import { createOutputCatalog } from '../../support/checkers/output-catalog.js';
 import { expectGolden } from '../../support/golden.js';
 
@@ -44,9 +44,7 @@ function parseIfValid(lines: readonly object[]): History | undefined {
 }
 
 describe.each(Object.keys(PROPERTY_FOLDERS))('%s', (property) => {
-  const checkers = PROPERTY_FOLDERS[property]
-    .map((folder) => basename(folder))
-    .filter((name) => Object.hasOwn(CHECKERS, name));
+  const checkers = listPropertyCheckers(property);
   const changes = property === 'serializability' ? CHANGES_PER_TRANSACTION_LOG : CHANGES_PER_HISTORY;
 
   test.each([...CHANGE_KINDS])('histories with changed %s match their catalog', (kind) => {

@@ -1,20 +1,28 @@
 import { globSync } from 'node:fs';
+import { basename } from 'node:path';
 
 /** The folders below checkers/ that decide each property in the README's table. */
 export const PROPERTY_FOLDERS: Readonly<Record<string, readonly string[]>> = {
-  'causal-delivery': ['causal-delivery'],
+  'causal-delivery': ['causal-order'],
   'read-your-writes': [
     'read-your-writes',
     'more/monotonic-reads',
     'more/monotonic-writes',
     'more/writes-follow-reads',
-    'analysis/sessions',
+    'evidence/versions',
+    'engines/versions',
   ],
   'snapshot-consistency': ['snapshot-consistency'],
   'mutual-exclusion': ['mutual-exclusion'],
-  serializability: ['serializability'],
+  serializability: ['serializability', 'engines/transactions'],
   'money-conservation': ['money-conservation'],
 };
+
+/** Returns the checkers in the folders of a property, beginning with its own. */
+export function listPropertyCheckers(property: string): string[] {
+  const others = PROPERTY_FOLDERS[property].filter((folder) => folder.startsWith('more/'));
+  return [property, ...others.map((folder) => basename(folder))];
+}
 
 /** These files test many checkers. The title of each test names its checker. */
 export const SHARED_CHECKER_TESTS = [

@@ -50,7 +50,7 @@ function expectWork(
       for (const line of describeWork(index)) catalog.add(`seed ${seed}`, line);
   }
   expectGolden(
-    join(PACKAGE_ROOT, 'checkers/serializability/testdata', `algorithms-${name}.golden.txt`),
+    join(PACKAGE_ROOT, 'checkers/engines/transactions/testdata', `algorithms-${name}.golden.txt`),
     catalog.format(),
   );
 }
