@@ -1,4 +1,4 @@
-import { sessionAnalysisOf } from '../checkers/evidence/versions/log.js';
+import { sessionAnalysisOf } from '../checkers/engines/versions/log.js';
 import { lamportClock } from '../checkers/more/lamport-clock/checker.js';
 import { monotonicReads } from '../checkers/more/monotonic-reads/checker.js';
 import { monotonicWrites } from '../checkers/more/monotonic-writes/checker.js';

@@ -1,8 +1,8 @@
 import { HARNESS } from '../../src/history/event.js';
 import { addIfAbsent } from '../../src/support/collections.js';
-import { hasSubsetSum, subsetSums } from '../../src/support/subset-sum.js';
 import { type Diagnosis, type Explanation, nameLikelyCause, step, withAccounts } from '../base/findings.js';
 import type { ViolationStep } from '../base/verdict.js';
+import { hasSubsetSum, subsetSums } from '../engines/sums/subset-sum.js';
 import type { ObservedBalance } from '../evidence/bank/observed-balances.js';
 import { firstUntoleratedRestart } from '../evidence/faults/preconditions.js';
 import type { MoneyContext } from './context.js';

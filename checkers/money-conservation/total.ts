@@ -1,11 +1,11 @@
 import { HARNESS } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
 import { sum } from '../../src/support/numbers.js';
-import { hasSubsetSum } from '../../src/support/subset-sum.js';
 import { collapseRanges } from '../../src/support/text/collapse-ranges.js';
 import { pluralize } from '../../src/support/text/pluralize.js';
 import { nameCause, step } from '../base/findings.js';
 import type { CoverageFacts } from '../base/verdict.js';
+import { hasSubsetSum } from '../engines/sums/subset-sum.js';
 import { reportedPostingsOf } from '../evidence/bank/postings.js';
 import { committedHeldAmount, transferOutcomesOf } from '../evidence/bank/transfer-outcomes.js';
 import { balanceChangeOf } from '../evidence/bank/transfer-requests.js';

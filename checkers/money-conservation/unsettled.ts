@@ -1,4 +1,4 @@
-import { hasSubsetSum } from '../../src/support/subset-sum.js';
+import { hasSubsetSum } from '../engines/sums/subset-sum.js';
 import { observedBalancesOf } from '../evidence/bank/observed-balances.js';
 import { findUntoleratedFault, firstStateLoss } from '../evidence/faults/preconditions.js';
 import { finalReadsOf, hasEndedUnsettled } from '../evidence/replicas/final-reads.js';

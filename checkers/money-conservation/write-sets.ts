@@ -1,8 +1,8 @@
 import type { History } from '../../src/history/history.js';
 import { addIfAbsent } from '../../src/support/collections.js';
 import { firstAbove, sum } from '../../src/support/numbers.js';
-import { hasSubsetSum } from '../../src/support/subset-sum.js';
 import { step } from '../base/findings.js';
+import { hasSubsetSum } from '../engines/sums/subset-sum.js';
 import { type ObservedBalance, observedBalancesOf } from '../evidence/bank/observed-balances.js';
 import { postingKeyOf, reportedPostingsOf } from '../evidence/bank/postings.js';
 import { balanceChangeOf, type TransferRequest, transferRequestsOf } from '../evidence/bank/transfer-requests.js';

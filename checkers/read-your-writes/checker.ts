@@ -12,9 +12,9 @@ import {
   sessionClientOf,
   sessionNodeOf,
 } from '../engines/versions/findings.js';
+import { type SessionAnalysis, sessionAnalysisOf } from '../engines/versions/log.js';
 import { followSessions } from '../engines/versions/required-writes.js';
 import { isOpenBank } from '../evidence/bank/calls.js';
-import { type SessionAnalysis, sessionAnalysisOf } from '../evidence/versions/log.js';
 import type { SessionStep } from '../evidence/versions/steps.js';
 
 /**

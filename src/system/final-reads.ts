@@ -1,6 +1,6 @@
 /** What the final reads of a store, a set and a counter need to know about the workload that has ended. */
 
-import { findReachableSums } from '../../checkers/more/counter/final-values.js';
+import { findReachableSums } from '../../checkers/engines/sums/reachable-sums.js';
 import type { EndedOperation } from './system.js';
 
 /** Returns each key once. A scenario's steps may use any JSON value as a key. */

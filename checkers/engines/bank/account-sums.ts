@@ -12,10 +12,10 @@ import {
   sumExact,
 } from '../../../src/support/exact-numbers.js';
 import { firstAbove } from '../../../src/support/numbers.js';
-import { hasSubsetSum } from '../../../src/support/subset-sum.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { type BalanceLimit, type BankCall, openBankOf, type TransferCall } from '../../evidence/bank/calls.js';
 import { changeBy, mergeLegs, totalChangeBy } from '../../evidence/bank/legs.js';
+import { hasSubsetSum } from '../sums/subset-sum.js';
 
 /** The total effect of some transfers on one account. */
 export interface AccountSum {

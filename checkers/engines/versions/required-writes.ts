@@ -1,8 +1,8 @@
 import { firstAbove } from '../../../src/support/numbers.js';
 import { lacksWriteOnArrival } from '../../evidence/versions/lag.js';
-import { type SessionAnalysis, writerOf } from '../../evidence/versions/log.js';
 import type { SessionReadState, SessionStep, WriteId } from '../../evidence/versions/steps.js';
 import { hasExtraWrite, unpackWriteId } from '../../evidence/versions/write-set.js';
+import { type SessionAnalysis, writerOf } from './log.js';
 
 /**
  * The writes that every later state of a session must contain: the session's `own` writes, or the writes that it has

@@ -3,7 +3,6 @@ import { firstAbove } from '../../../src/support/numbers.js';
 import type { Findings } from '../../base/checker.js';
 import { step } from '../../base/findings.js';
 import { finalReadsOf } from '../../evidence/replicas/final-reads.js';
-import { lastStepObserving, type SessionAnalysis, sessionAnalysisOf } from '../../evidence/versions/log.js';
 import type { SessionReadState, SessionStep, WriteId } from '../../evidence/versions/steps.js';
 import { parseWriteSet, unpackWriteId, withExtraWrite } from '../../evidence/versions/write-set.js';
 import {
@@ -14,6 +13,7 @@ import {
   sessionClientOf,
   sessionNodeOf,
 } from './findings.js';
+import { lastStepObserving, type SessionAnalysis, sessionAnalysisOf } from './log.js';
 import {
   firstMissingWrite,
   followSessions,

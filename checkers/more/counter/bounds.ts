@@ -1,18 +1,13 @@
 import type { WorkloadOperation } from '../../../src/history/workload-log.js';
 import { firstAbove } from '../../../src/support/numbers.js';
-
-/** The values from `min` to `max`, inclusive. */
-export interface CounterRange {
-  min: number;
-  max: number;
-}
+import type { SumRange } from '../../engines/sums/reachable-sums.js';
 
 /** The values that a read may return. */
 export interface ReadBounds {
   /** If the read may miss any add. */
-  possible: CounterRange;
+  possible: SumRange;
   /** If the read reflects every add that was acknowledged before it began. */
-  current: CounterRange;
+  current: SumRange;
 }
 
 /**
@@ -54,6 +49,6 @@ function createRunningSums(adds: readonly WorkloadOperation[], eventOf: (add: Wo
   };
 }
 
-export function isInRange({ min, max }: CounterRange, value: number): boolean {
+export function isInRange({ min, max }: SumRange, value: number): boolean {
   return value >= min && value <= max;
 }

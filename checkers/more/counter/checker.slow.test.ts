@@ -5,7 +5,6 @@ import {
   type RandomOperation,
 } from '../../../test/support/checkers/random-workloads.js';
 import { counter } from './checker.js';
-import { findReachableSums } from './final-values.js';
 
 type Operation = RandomOperation<number>;
 
@@ -52,18 +51,4 @@ test.each(['eventual', 'strong'])('agrees with an enumeration of subsets on rand
   }
   const rules = Object.keys(counter.rules).filter((rule) => rule !== 'stale-read' || consistency === 'strong');
   expect(seen).toEqual(new Set(['pass', ...rules]));
-});
-
-test('many small indefinite adds give a single range', () => {
-  const amounts = Array.from({ length: 50_000 }, (_, i) => (i % 10) - 5);
-  expect(findReachableSums(0, amounts)).toEqual([{ min: -75_000, max: 50_000 }]);
-});
-
-test('gives up on indefinite adds with too many distinct sums', () => {
-  expect(
-    findReachableSums(
-      0,
-      Array.from({ length: 30 }, (_, i) => 2 ** (i + 1)),
-    ),
-  ).toBeUndefined();
 });

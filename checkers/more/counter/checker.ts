@@ -11,6 +11,7 @@ import {
   unsupportedFindings,
 } from '../../base/findings.js';
 import type { UncheckedCode } from '../../base/verdict.js';
+import { findReachableSums, type SumRange } from '../../engines/sums/reachable-sums.js';
 import { nodeAt, runMilestonesOf } from '../../evidence/events/incarnations.js';
 import { finalReadsOf } from '../../evidence/replicas/final-reads.js';
 import {
@@ -20,8 +21,7 @@ import {
   hasMarkedFinalRead,
 } from '../../evidence/workloads/final-phase.js';
 import { type WorkloadObject, workloadOf } from '../../evidence/workloads/objects.js';
-import { type CounterRange, createReadBounds, isInRange } from './bounds.js';
-import { findReachableSums } from './final-values.js';
+import { createReadBounds, isInRange } from './bounds.js';
 
 /**
  * Checks counters that start at 0. With strong consistency it bounds every read, as Jepsen's `counter` does. With
@@ -170,7 +170,7 @@ function explainRead(
   { adds, ofKey, isStrong }: Counter,
   noun: string,
   read: WorkloadOperation,
-  expected: readonly CounterRange[],
+  expected: readonly SumRange[],
 ): Explanation {
   const ranges = expected.slice(0, MAX_LISTED_RANGES).map(({ min, max }) => (min === max ? min : `${min} to ${max}`));
   const more = expected.length > ranges.length ? ', or one of the larger possible sums' : '';
@@ -200,7 +200,7 @@ function explainRead(
 function describeError(
   adds: readonly WorkloadOperation[],
   { value }: WorkloadOperation,
-  expected: readonly CounterRange[],
+  expected: readonly SumRange[],
 ): string {
   if (value < 0 || adds.some((add) => add.value < 0)) return '';
   const { min } = expected[0];

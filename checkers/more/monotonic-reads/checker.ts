@@ -10,9 +10,9 @@ import {
   sessionClientOf,
   sessionNodeOf,
 } from '../../engines/versions/findings.js';
+import { lastStepObserving, sessionAnalysisOf } from '../../engines/versions/log.js';
 import { followSessions } from '../../engines/versions/required-writes.js';
 import { isOpenBank } from '../../evidence/bank/calls.js';
-import { lastStepObserving, sessionAnalysisOf } from '../../evidence/versions/log.js';
 
 /**
  * Monotonic reads (Terry et al. 1994): once a session has observed a write, all its later reads must contain that

@@ -5,9 +5,9 @@ import { createFindings, type FindingsBuilder, step, unsupportedFindings, withCa
 import { checkBankFreshness } from '../../engines/bank/freshness.js';
 import { explainStaleRead } from '../../engines/paxos/explain-stale-read.js';
 import { formatSessionResult, sessionClientOf, sessionNodeOf } from '../../engines/versions/findings.js';
+import { type SessionAnalysis, sessionAnalysisOf } from '../../engines/versions/log.js';
 import { isOpenBank } from '../../evidence/bank/calls.js';
 import { clientOperationsOf } from '../../evidence/calls/operations.js';
-import { type SessionAnalysis, sessionAnalysisOf } from '../../evidence/versions/log.js';
 import type { SessionStep } from '../../evidence/versions/steps.js';
 
 /**

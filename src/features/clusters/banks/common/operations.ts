@@ -1,6 +1,6 @@
+import { hasSubsetSum } from '../../../../../checkers/engines/sums/subset-sum.js';
 import { nodeTransferOperation } from '../../../../banks/common/node-transfer.js';
 import type { Body } from '../../../../hosts/node-api/message.js';
-import { hasSubsetSum } from '../../../../support/subset-sum.js';
 import type { ClientProgram } from '../../../../system/clients/operation.js';
 import type { EndedOperation } from '../../../../system/system.js';
 

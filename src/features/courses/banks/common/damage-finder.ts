@@ -1,3 +1,4 @@
+import { hasSubsetSum } from '../../../../../checkers/engines/sums/subset-sum.js';
 import type {
   PrintedDamage,
   PrintedDisagreement,
@@ -5,7 +6,6 @@ import type {
   PrintedTotal,
 } from '../../../../history/printed-damage.js';
 import { sum } from '../../../../support/numbers.js';
-import { hasSubsetSum } from '../../../../support/subset-sum.js';
 import type { TransferTuple } from '../../reader/transfer-tuple.js';
 
 // The balances that are printed between two transfers all describe one state. Replicas that are up to date must agree on it,

@@ -1,4 +1,4 @@
-import { hasSubsetSum, subsetSums } from '../../../../../support/subset-sum.js';
+import { hasSubsetSum, subsetSums } from '../../../../../../checkers/engines/sums/subset-sum.js';
 import type { CustomerRequest, CustomerSessions } from './customer-request.js';
 import { findBranchExecution, type ServedRequest } from './execution-search.js';
 

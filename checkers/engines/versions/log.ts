@@ -3,12 +3,17 @@ import { createFieldScanner, type FieldScanner } from '../../../src/history/json
 import { createNameInterner } from '../../../src/history/json/interner.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
-import { type ClientOperations, clientOperationsOf, ENDED_OK } from '../calls/operations.js';
+import { type ClientOperations, clientOperationsOf, ENDED_OK } from '../../evidence/calls/operations.js';
+import { createVersionDecoder } from '../../evidence/versions/from-versions.js';
+import { createWriteSetDecoder } from '../../evidence/versions/from-write-sets.js';
+import {
+  type AcknowledgedWrite,
+  SESSION_RESULT_FIELDS,
+  type SessionStep,
+  type WriteId,
+} from '../../evidence/versions/steps.js';
+import { hasExtraWrite } from '../../evidence/versions/write-set.js';
 import { createBalanceDecoder } from './from-balances.js';
-import { createVersionDecoder } from './from-versions.js';
-import { createWriteSetDecoder } from './from-write-sets.js';
-import { type AcknowledgedWrite, SESSION_RESULT_FIELDS, type SessionStep, type WriteId } from './steps.js';
-import { hasExtraWrite } from './write-set.js';
 
 const NONE: readonly AcknowledgedWrite[] = [];
 

@@ -2,12 +2,8 @@ import type { History } from '../../../src/history/history.js';
 import {
   absExact,
   addExact,
-  areSmallIntegers,
-  type CommonUnit,
   type ExactNumber,
-  findCommonUnit,
   isExactNumber,
-  isFiniteExact,
   isNegative,
   negateExact,
   subtractExact,
@@ -15,10 +11,11 @@ import {
   toExactNumber,
 } from '../../../src/support/exact-numbers.js';
 import { firstAbove } from '../../../src/support/numbers.js';
-import { parseTransferTerms } from '../bank/transfer-requests.js';
-import { clientOperationsOf, ENDED_FAIL } from '../calls/operations.js';
-import type { ResultDecoder, SessionReadState } from './steps.js';
-import { packWriteId } from './write-set.js';
+import { parseTransferTerms } from '../../evidence/bank/transfer-requests.js';
+import { clientOperationsOf, ENDED_FAIL } from '../../evidence/calls/operations.js';
+import type { ResultDecoder, SessionReadState } from '../../evidence/versions/steps.js';
+import { packWriteId } from '../../evidence/versions/write-set.js';
+import { createUniqueSubsetSearch } from '../sums/unique-subset.js';
 
 type Fields = Record<string, unknown>;
 
@@ -44,7 +41,7 @@ export function createBalanceDecoder(history: History, streams: string[]): Resul
   const { accounts } = history.header;
   const { args: argsOf, result: resultOf, invoke, end } = clientOperationsOf(history);
   const written = indexWritesByAccount(history, streams);
-  const solve = createSubsetSolver();
+  const findUniqueSubset = createUniqueSubsetSearch();
 
   return (writer) => {
     const { operation, session, outcome } = writer;
@@ -80,7 +77,7 @@ export function createBalanceDecoder(history: History, streams: string[]): Resul
     const own = isWrite ? changes.find((change) => change.account === account)?.change : undefined;
     const possible = firstAbove(all.rows, end[operation]) - (own === undefined ? 0 : 1);
     const shortfall = subtractExact(sumExact([accounts[account], all.sums[possible], own ?? 0]), balance);
-    const missing = solve(all.changes, possible, shortfall);
+    const missing = findUniqueSubset(all.changes, possible, shortfall);
     const lacksOwnWrites = !isWrite && session === all.session && shortfall !== 0;
     return {
       state: missing === undefined ? 'unclear' : stateWithout(missing, all.stream, possible),
@@ -159,52 +156,4 @@ function accountOf(history: History, args: Fields, result: Fields, changed: stri
   if (typeof args.account === 'string') return args.account;
   const names = Object.keys(history.header.accounts);
   return changed ?? (names.length === 1 ? names[0] : '');
-}
-
-/** The budget for all subset searches on one history. */
-const MAX_SEARCH_STEPS = 2_000_000;
-/** A single search considers at most this many changes. */
-const MAX_CHANGES = 4096;
-
-/**
- * Returns a solver that finds the subset of the first `count` changes that adds up to `shortfall`, as ascending
- * indices. It returns undefined if there is no such subset, more than one, or too many to try. This is the subset-sum
- * problem; the search prunes a branch when the remaining changes cannot make up the difference.
- */
-function createSubsetSolver() {
-  let budget = MAX_SEARCH_STEPS;
-  const inUnits = new Map<readonly ExactNumber[], ReturnType<typeof countInUnits>>();
-  return (amounts: readonly ExactNumber[], count: number, shortfall: ExactNumber): number[] | undefined => {
-    budget -= count;
-    if (budget < 0 || count > MAX_CHANGES || !isFiniteExact(shortfall)) return undefined;
-    const { unit, changes } = inUnits.getOrInsertComputed(amounts, () => countInUnits(amounts.slice(0, MAX_CHANGES)));
-    const target = unit.count(shortfall);
-    if (changes === undefined || unit.times(target) !== shortfall) return undefined;
-    // Bounds on the sum of any subset of the changes from index k on.
-    const min = new Float64Array(count + 1);
-    const max = new Float64Array(count + 1);
-    for (let k = count - 1; k >= 0; k--) {
-      min[k] = min[k + 1] + Math.min(changes[k], 0);
-      max[k] = max[k + 1] + Math.max(changes[k], 0);
-    }
-    const chosen: number[] = [];
-    const found: number[][] = [];
-    function search(k: number, rest: number): void {
-      if (--budget < 0 || found.length > 1 || rest < min[k] || rest > max[k]) return;
-      if (k === count) return void found.push([...chosen]);
-      chosen.push(k);
-      search(k + 1, rest - changes![k]);
-      chosen.pop();
-      search(k + 1, rest);
-    }
-    search(0, Number(target));
-    return budget >= 0 && found.length === 1 ? found[0] : undefined;
-  };
-}
-
-/** Converts amounts to integers that doubles add without rounding. `changes` is undefined if they are too large for that. */
-function countInUnits(amounts: readonly ExactNumber[]): { unit: CommonUnit; changes: number[] | undefined } {
-  const unit = findCommonUnit(amounts);
-  const changes = amounts.map((amount) => (isFiniteExact(amount) ? Number(unit.count(amount)) : Infinity));
-  return { unit, changes: areSmallIntegers(changes) ? changes : undefined };
 }

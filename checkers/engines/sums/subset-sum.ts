@@ -1,5 +1,23 @@
-import { addExact, areSmallIntegers, type ExactNumber, findCommonUnit, isFiniteExact } from './exact-numbers.js';
-import { sum as sumOf } from './numbers.js';
+/**
+ * The sums engine. A balance or a counter is its initial value plus some of the requested changes, and a reply seldom says
+ * which. So checks ask about the sums of subsets. For a balance of 10, with the changes +1, +2 and +3 in doubt:
+ *
+ *     this file            Can it be 17?                     No.
+ *     reachable-sums.ts    What can it be?                   10 to 16.
+ *     unique-subset.ts     Which changes does 14 include?    +1 and +3. For 13 there are two answers.
+ *
+ * The problem is NP-hard, so each function has a limit on its work and returns undefined beyond it. They share no search,
+ * because each question allows other shortcuts: a yes needs no subset, and ranges merge sums that a subset must tell apart.
+ */
+
+import {
+  addExact,
+  areSmallIntegers,
+  type ExactNumber,
+  findCommonUnit,
+  isFiniteExact,
+} from '../../../src/support/exact-numbers.js';
+import { sum as sumOf } from '../../../src/support/numbers.js';
 
 /** Limits for listing all sums. */
 const MAX_NUMBERS = 64;

@@ -1,4 +1,4 @@
-import { integerIn, keyedRandom, randomSequence } from '../hosts/node-api/random.js';
+import { integerIn, keyedRandom, randomSequence } from '../../../src/hosts/node-api/random.js';
 import { hasSubsetSum } from './subset-sum.js';
 
 /** Returns a seeded generator of integers from 0 up to, but excluding, a limit. */
