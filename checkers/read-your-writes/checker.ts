@@ -4,6 +4,7 @@ import { type Checker, type Findings, safetyRules } from '../base/checker.js';
 import { step } from '../base/findings.js';
 import { checkBankFreshness } from '../engines/bank/freshness.js';
 import { checkStore, isStoreHistory } from '../engines/stores/check.js';
+import { followSessions } from '../engines/versions/check.js';
 import {
   createSessionFindings,
   describeSessionWrite,
@@ -13,7 +14,6 @@ import {
   sessionNodeOf,
 } from '../engines/versions/findings.js';
 import { type SessionAnalysis, sessionAnalysisOf } from '../engines/versions/log.js';
-import { followSessions } from '../engines/versions/required-writes.js';
 import { isOpenBank } from '../evidence/bank/calls.js';
 import type { SessionStep } from '../evidence/versions/steps.js';
 

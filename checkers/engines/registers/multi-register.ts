@@ -3,10 +3,10 @@ import type { History } from '../../../src/history/history.js';
 import { groupByOverlap } from '../../../src/support/group-by-overlap.js';
 import type { Findings, TimeBudget } from '../../base/checker.js';
 import { createFindings } from '../../base/findings.js';
+import { certifyLinearization, checkPartitions } from '../order/check.js';
 import { explainWithStates, withGeneralSearch } from '../order/general-partition.js';
 import type { SequentialModel, TimedOp } from '../order/model.js';
 import type { SearchPartition } from '../order/partition.js';
-import { certifyLinearization, checkPartitions } from '../order/report-partitions.js';
 
 /** The JSON of each register's value, by register number. Null stands for an initial value that has not been read yet. */
 type RegisterValues = readonly (string | null)[];

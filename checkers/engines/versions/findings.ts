@@ -7,8 +7,8 @@ import { formatIncarnation } from '../../evidence/events/incarnations.js';
 import { askedMembersOf } from '../../evidence/members/asked-members.js';
 import { describeMissedLag, NO_SESSION_MOVED } from '../../evidence/versions/lag.js';
 import type { SessionStep, WriteId } from '../../evidence/versions/steps.js';
+import type { SessionCoverage } from './check.js';
 import { type SessionAnalysis, writerOf } from './log.js';
-import type { SessionCoverage } from './required-writes.js';
 
 /** Creates the findings collector that the four session guarantee checkers share. */
 export function createSessionFindings({ history, model }: SessionAnalysis) {

@@ -6,6 +6,14 @@ import { finalReadsOf } from '../../evidence/replicas/final-reads.js';
 import type { SessionReadState, SessionStep, WriteId } from '../../evidence/versions/steps.js';
 import { parseWriteSet, unpackWriteId, withExtraWrite } from '../../evidence/versions/write-set.js';
 import {
+  firstMissingWrite,
+  followSessions,
+  highestRequired,
+  type RequiredWrites,
+  type SessionDependency,
+  type SessionState,
+} from './check.js';
+import {
   createSessionFindings,
   describeSessionWrite,
   formatSessionRequest,
@@ -14,14 +22,6 @@ import {
   sessionNodeOf,
 } from './findings.js';
 import { lastStepObserving, type SessionAnalysis, sessionAnalysisOf } from './log.js';
-import {
-  firstMissingWrite,
-  followSessions,
-  highestRequired,
-  type RequiredWrites,
-  type SessionDependency,
-  type SessionState,
-} from './required-writes.js';
 
 export const ORDER_RULE = 'order';
 export const ELSEWHERE_RULE = 'elsewhere';

@@ -3,6 +3,7 @@ import { type Checker, type Findings, safetyRules } from '../../base/checker.js'
 import { step } from '../../base/findings.js';
 import { checkBankFreshness } from '../../engines/bank/freshness.js';
 import { checkStore, isStoreHistory } from '../../engines/stores/check.js';
+import { followSessions } from '../../engines/versions/check.js';
 import {
   createSessionFindings,
   describeSessionWrite,
@@ -11,7 +12,6 @@ import {
   sessionNodeOf,
 } from '../../engines/versions/findings.js';
 import { lastStepObserving, sessionAnalysisOf } from '../../engines/versions/log.js';
-import { followSessions } from '../../engines/versions/required-writes.js';
 import { isOpenBank } from '../../evidence/bank/calls.js';
 
 /**

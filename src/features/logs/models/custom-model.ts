@@ -1,10 +1,10 @@
 import type { Checker, Findings, TimeBudget } from '../../../../checkers/base/checker.js';
 import { createFindings, uncheckedFindings } from '../../../../checkers/base/findings.js';
 import { BudgetExhaustedError } from '../../../../checkers/base/search-budget.js';
+import { checkPartitions } from '../../../../checkers/engines/order/check.js';
 import { explainWithStates, withGeneralSearch } from '../../../../checkers/engines/order/general-partition.js';
 import type { TimedOp } from '../../../../checkers/engines/order/model.js';
 import { requireObservation } from '../../../../checkers/engines/order/observations.js';
-import { checkPartitions } from '../../../../checkers/engines/order/report-partitions.js';
 import { linearizability } from '../../../../checkers/more/linearizability/checker.js';
 import { UsageError } from '../../../app/usage-error.js';
 import type { CustomModel } from '../../../app/user-model.js';
