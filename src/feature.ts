@@ -4,7 +4,6 @@ import { type OptionRow, RUN_OPTIONS } from './app/options/option-table.js';
 import { PERFORMERS, type Performer } from './app/run/performer.js';
 import type { RunExplainer } from './app/run/run-report.js';
 import { SCENARIO_BUILDERS, type ScenarioBuilder } from './app/run/scenario-builder.js';
-import { MODEL_ADAPTERS, type ModelAdapter } from './app/user-model.js';
 import { SYSTEMS } from './banks/registry.js';
 import { COMMAND_EXTENSIONS, type CommandExtension } from './cli/command-extension.js';
 import { COMMANDS, type CommandRow } from './cli/command-table.js';
@@ -14,7 +13,6 @@ import { LOG_FORMATS, type LogFormat } from './history/logs/read-log.js';
 import { EXPLAINERS } from './report/explainer.js';
 import { SECTION_DRIVERS, type SectionDriver } from './run/drivers/section-driver.js';
 import { LAUNCHERS, type Launcher } from './run/launcher.js';
-import { HARNESS_SERVICES, type HarnessService } from './run/relay/services.js';
 import { TESTBEDS, type Testbed } from './run/testbed.js';
 import { SECTIONS, type Section } from './scenario/section.js';
 import { SYSTEM_SECTIONS, type SystemSection } from './scenario/system-file/section.js';
@@ -34,7 +32,6 @@ export interface Feature {
   options?: readonly OptionRow[];
   systems?: readonly (typeof SYSTEMS)[string][];
   formats?: readonly LogFormat[];
-  modelAdapters?: readonly ModelAdapter[];
   nodeExamples?: readonly NodeExamples[];
   scenarioBuilders?: readonly ScenarioBuilder[];
   checkers?: readonly Checker[];
@@ -45,7 +42,6 @@ export interface Feature {
   launchers?: readonly Launcher[];
   performers?: readonly Performer[];
   sectionDrivers?: readonly SectionDriver[];
-  harnessServices?: readonly HarnessService[];
   sections?: readonly Section[];
   systemSections?: readonly SystemSection[];
 }
@@ -58,7 +54,6 @@ const CATALOG: { [Table in TableName]: Readonly<Record<string, NonNullable<Featu
   options: RUN_OPTIONS,
   systems: SYSTEMS,
   formats: LOG_FORMATS,
-  modelAdapters: MODEL_ADAPTERS,
   nodeExamples: NODE_EXAMPLES,
   scenarioBuilders: SCENARIO_BUILDERS,
   checkers: CHECKERS,
@@ -69,7 +64,6 @@ const CATALOG: { [Table in TableName]: Readonly<Record<string, NonNullable<Featu
   launchers: LAUNCHERS,
   performers: PERFORMERS,
   sectionDrivers: SECTION_DRIVERS,
-  harnessServices: HARNESS_SERVICES,
   sections: SECTIONS,
   systemSections: SYSTEM_SECTIONS,
 };

@@ -10,11 +10,12 @@ import type { AnyRules } from '../../checkers/verdict/rules/types.js';
 import { type CheckSelection, validateCheckerNames, validateCheckSelection } from '../app/check-selection.js';
 import { buildHistoryReport, runSelectedChecks, selectsChecks } from '../app/history-report.js';
 import { formatStartFlags } from '../app/import-options.js';
+import { adaptCustomModel } from '../app/models/custom-model.js';
+import type { CustomModel } from '../app/models/user-model.js';
 import { VERDICT_OPTIONS } from '../app/options/option-table.js';
 import type { Requirements } from '../app/options/run-request.js';
 import { parseOptions } from '../app/options/run-request.js';
 import { UsageError, unknownValueError } from '../app/usage-error.js';
-import { type CustomModel, checkerOfModel } from '../app/user-model.js';
 import type { History } from '../history/history.js';
 import type { System } from '../system/system.js';
 import { describeArgument, optionTypesOf, toOptionFlags, validateOptions } from './arguments.js';
@@ -140,7 +141,7 @@ function toCheckSelection(options: CheckOptions): CheckSelection & Requirements 
     ...(system !== undefined && { system }),
     ...(checkers !== undefined && { checkers: resolveCheckerOption(checkers, system) }),
     ...(level !== undefined && { level }),
-    ...(isCustom ? { customModel: checkerOfModel(model, 'the model') } : model !== undefined && { model }),
+    ...(isCustom ? { customModel: adaptCustomModel(model, 'the model') } : model !== undefined && { model }),
     ...parseOptions(toOptionFlags(options, VERDICT_OPTIONS), VERDICT_OPTIONS),
   };
 }

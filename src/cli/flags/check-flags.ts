@@ -3,12 +3,12 @@ import type { TimeBudget } from '../../../checkers/base/checker.js';
 import { type CheckSelection, isJepsenBankLog, validateCheckSelection } from '../../app/check-selection.js';
 import { importUserModule, isModulePath, loadCheckers } from '../../app/checker-files.js';
 import { formatStartFlags, importOptionsOf, validateLogSettings } from '../../app/import-options.js';
+import { adaptCustomModel } from '../../app/models/custom-model.js';
 import { parseIntegerFlag } from '../../app/options/numbers.js';
 import { VERDICT_OPTIONS } from '../../app/options/option-table.js';
 import { parseOptions } from '../../app/options/run-request.js';
 import { resolveSystemFlag } from '../../app/system-argument.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
-import { checkerOfModel } from '../../app/user-model.js';
 import type { History } from '../../history/history.js';
 import { importWarningsOf } from '../../history/import-notes.js';
 import { LOG_FORMATS, readLog } from '../../history/logs/read-log.js';
@@ -94,7 +94,7 @@ export async function parseCheckFlags(options: CheckFlags): Promise<CheckSelecti
 
 async function parseModelFlag(model: string): Promise<CheckSelection> {
   if (!isModulePath(model)) return { model };
-  return { customModel: checkerOfModel(mainExportOf(await importUserModule('--model', model)), model) };
+  return { customModel: adaptCustomModel(mainExportOf(await importUserModule('--model', model)), model) };
 }
 
 /** Reads a log as the flags describe it. Throws HistoryError. */

@@ -1,6 +1,5 @@
 import type { Feature } from '../../feature.js';
 import { FOREIGN_FORMATS } from './formats/formats.js';
-import { adaptCustomModel } from './models/custom-model.js';
 
 export const logsFeature: Feature = {
   name: 'logs',
@@ -13,5 +12,4 @@ export const logsFeature: Feature = {
     },
   ],
   formats: FOREIGN_FORMATS,
-  modelAdapters: [{ name: 'sequential', adapt: adaptCustomModel }],
 };

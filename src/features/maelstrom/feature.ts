@@ -1,7 +1,6 @@
 import { EXIT } from '../../app/exit-code.js';
 import type { Feature } from '../../feature.js';
 import { FAULTS } from '../../system/faults/registry.js';
-import { KEY_VALUE_SERVICES } from './key-value-services.js';
 import { createNemesisFault } from './nemesis.js';
 import { MAELSTROM_EXAMPLES } from './starter.js';
 import { MAELSTROM_SYSTEMS } from './workloads/workloads.js';
@@ -18,7 +17,6 @@ export const maelstromFeature: Feature = {
     },
   ],
   systems: Object.values(MAELSTROM_SYSTEMS),
-  harnessServices: KEY_VALUE_SERVICES,
   faults: [createNemesisFault(FAULTS)],
   nodeExamples: [MAELSTROM_EXAMPLES],
 };

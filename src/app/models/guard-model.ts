@@ -1,13 +1,13 @@
 import { isPromise } from 'node:util/types';
-import type { SequentialModel } from '../../../../checkers/engines/order/model.js';
-import { formatThrown } from '../../../../checkers/verdict/custom-checker.js';
-import type { CustomModel, ModelInput } from '../../../app/user-model.js';
-import type { Call } from '../../../history/call-log.js';
-import { type DataDigest, digestData, isSameData } from '../../../support/data/data-digest.js';
-import { type DataSnapshot, isUnchanged, takeSnapshot } from '../../../support/data/data-snapshot.js';
-import { fingerprintOf } from '../../../support/data/fingerprint.js';
-import { truncateText } from '../../../support/text/format-text.js';
-import { callUserCode, EndlessCallError } from '../../../support/user-code/user-code-guards.js';
+import type { SequentialModel } from '../../../checkers/engines/order/model.js';
+import { formatThrown } from '../../../checkers/verdict/custom-checker.js';
+import type { Call } from '../../history/call-log.js';
+import { type DataDigest, digestData, isSameData } from '../../support/data/data-digest.js';
+import { type DataSnapshot, isUnchanged, takeSnapshot } from '../../support/data/data-snapshot.js';
+import { fingerprintOf } from '../../support/data/fingerprint.js';
+import { truncateText } from '../../support/text/format-text.js';
+import { callUserCode, EndlessCallError } from '../../support/user-code/user-code-guards.js';
+import type { CustomModel, ModelInput } from './user-model.js';
 
 /** Thrown when a user's model breaks its contract. The message starts with the name of the function. */
 export class BrokenModelError extends Error {}

@@ -1,6 +1,5 @@
 import { MAELSTROM_SERVICES } from '../../history/event.js';
 import { keyedRandom, randomSequence } from '../../hosts/node-api/random.js';
-import { startService } from '../../run/relay/services.js';
 import {
   createLinKvService,
   createLinTsoService,
@@ -8,6 +7,7 @@ import {
   createSeqKvService,
   SEQ_KV_STATES,
 } from './key-value-services.js';
+import { startService } from './services.js';
 
 const read = (key: unknown) => ({ type: 'read', key });
 const write = (key: unknown, value: unknown) => ({ type: 'write', key, value });

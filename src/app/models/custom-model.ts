@@ -1,20 +1,20 @@
-import type { Checker, Findings, TimeBudget } from '../../../../checkers/base/checker.js';
-import { createFindings, uncheckedFindings } from '../../../../checkers/base/findings.js';
-import { BudgetExhaustedError } from '../../../../checkers/base/search-budget.js';
-import { checkPartitions } from '../../../../checkers/engines/order/check.js';
-import { explainWithStates, withGeneralSearch } from '../../../../checkers/engines/order/general-partition.js';
-import type { TimedOp } from '../../../../checkers/engines/order/model.js';
-import { requireObservation } from '../../../../checkers/engines/order/observations.js';
-import { linearizability } from '../../../../checkers/more/linearizability/checker.js';
-import { UsageError } from '../../../app/usage-error.js';
-import type { CustomModel } from '../../../app/user-model.js';
-import { type Call, callLogOf } from '../../../history/call-log.js';
-import type { History } from '../../../history/history.js';
-import { addIfAbsent } from '../../../support/collections.js';
-import { fingerprintOf } from '../../../support/data/fingerprint.js';
-import { runUserCheck, userCallLimitSeconds } from '../../../support/user-code/user-code-guards.js';
+import type { Checker, Findings, TimeBudget } from '../../../checkers/base/checker.js';
+import { createFindings, uncheckedFindings } from '../../../checkers/base/findings.js';
+import { BudgetExhaustedError } from '../../../checkers/base/search-budget.js';
+import { checkPartitions } from '../../../checkers/engines/order/check.js';
+import { explainWithStates, withGeneralSearch } from '../../../checkers/engines/order/general-partition.js';
+import type { TimedOp } from '../../../checkers/engines/order/model.js';
+import { requireObservation } from '../../../checkers/engines/order/observations.js';
+import { linearizability } from '../../../checkers/more/linearizability/checker.js';
+import { type Call, callLogOf } from '../../history/call-log.js';
+import type { History } from '../../history/history.js';
+import { addIfAbsent } from '../../support/collections.js';
+import { fingerprintOf } from '../../support/data/fingerprint.js';
+import { runUserCheck, userCallLimitSeconds } from '../../support/user-code/user-code-guards.js';
+import { UsageError } from '../usage-error.js';
 import { auditModel } from './audit-model.js';
 import { abbreviateValue, BrokenModelError, type GuardedModel, guardModel, ProcessNeededError } from './guard-model.js';
+import type { CustomModel } from './user-model.js';
 
 /**
  * Returns the linearizability checker for a user's model. `label` identifies the model in messages. If the model

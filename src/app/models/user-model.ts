@@ -1,6 +1,3 @@
-import type { Checker } from '../../checkers/base/checker.js';
-import { UsageError } from './usage-error.js';
-
 /** What a client requested. EDN keywords become strings, and nil becomes null. */
 export interface ModelInput {
   f: string;
@@ -33,21 +30,4 @@ export interface CustomModel<State = unknown> {
   partition?(input: ModelInput): unknown;
   /** Returns true if the operation never changes the state. This makes the search much faster. */
   isRead?(input: ModelInput): boolean;
-}
-
-/** Turns a user's model into a checker. */
-export interface ModelAdapter {
-  name: string;
-  /** `label` names the model in errors. Throws UsageError if the value is no model. */
-  adapt(model: unknown, label: string): Checker;
-}
-
-export const MODEL_ADAPTERS: Readonly<Record<string, ModelAdapter>> = {};
-
-/** Returns the checker of a user's model. Throws UsageError. */
-export function checkerOfModel(model: unknown, label: string): Checker {
-  const [adapter] = Object.values(MODEL_ADAPTERS);
-  if (adapter === undefined)
-    throw new UsageError(`this build of Touchstone cannot check ${label}. Use a built-in model.`);
-  return adapter.adapt(model, label);
 }

@@ -1,14 +1,20 @@
 import { ERROR_CODES } from '../../history/error-codes.js';
 import { canonicalJson } from '../../history/json/exact-json.js';
 import { integerIn } from '../../hosts/node-api/random.js';
-import type { HarnessService, ServiceBody, ServiceMachine } from '../../run/relay/services.js';
 
-export const KEY_VALUE_SERVICES: readonly HarnessService[] = [
-  { name: 'lin-kv', create: createLinKvService },
-  { name: 'seq-kv', create: createSeqKvService },
-  { name: 'lww-kv', create: createLwwKvService },
-  { name: 'lin-tso', create: createLinTsoService },
-];
+/** The body of a request to a service, or of its reply. */
+export type ServiceBody = Readonly<Record<string, unknown>>;
+
+/** A deterministic state machine. Returns the reply without `in_reply_to`, or undefined if it does not know the request's type. */
+export type ServiceMachine = (request: ServiceBody, sender: string) => ServiceBody | undefined;
+
+/** The services that the harness provides to nodes, as Maelstrom does. A system's traits list the ones that it has. */
+export const KEY_VALUE_SERVICES: Readonly<Record<string, (random: () => number) => ServiceMachine>> = {
+  'lin-kv': createLinKvService,
+  'seq-kv': createSeqKvService,
+  'lww-kv': createLwwKvService,
+  'lin-tso': createLinTsoService,
+};
 
 /** A linearizable timestamp oracle. */
 export function createLinTsoService(): ServiceMachine {

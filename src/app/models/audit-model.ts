@@ -1,6 +1,6 @@
-import { BudgetExhaustedError } from '../../../../checkers/base/search-budget.js';
-import type { LinearizationFailure, TimedOp } from '../../../../checkers/engines/order/model.js';
-import { isSameData } from '../../../support/data/data-digest.js';
+import { BudgetExhaustedError } from '../../../checkers/base/search-budget.js';
+import type { LinearizationFailure, TimedOp } from '../../../checkers/engines/order/model.js';
+import { isSameData } from '../../support/data/data-digest.js';
 import { BrokenModelError, formatStep, type GuardedModel, StateChangeError } from './guard-model.js';
 
 /** The audit takes this many states or operations from each source, so that it costs a few thousand calls. */

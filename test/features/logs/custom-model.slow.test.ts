@@ -1,12 +1,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { generateObjectLog } from '../../../../test/generators/linearizability/object-logs.js';
-import { plainWallet } from '../../../../test/generators/linearizability/plain-objects.js';
-import { runCli } from '../../../../test/support/cli/run-cli.js';
-import { check, type Model, type ModelInput, type Operation } from '../../../api/exports.js';
-import { minimalHeader } from '../../../history/io/hand-written.js';
-import { PACKAGE_ROOT } from '../../../support/package-root.js';
+import { check, type Model, type ModelInput, type Operation } from '../../../src/api/exports.js';
+import { minimalHeader } from '../../../src/history/io/hand-written.js';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { generateObjectLog } from '../../generators/linearizability/object-logs.js';
+import { plainWallet } from '../../generators/linearizability/plain-objects.js';
+import { runCli } from '../../support/cli/run-cli.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'model-'));
 afterAll(() => rmSync(folder, { recursive: true }));
