@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { simulateFromSnapshots } from '../../src/features/simulators/native/snapshot-runs.js';
-import type { SnapshotUse } from '../../src/features/simulators/native/snapshots.js';
 import type { digestRun } from '../../src/run/divergence.js';
+import type { SnapshotUse } from '../../src/run/launcher.js';
 import type { openScenario } from '../../src/run/open-scenario.js';
 import type { checkInSimulation } from '../../src/run/simulate-in-memory.js';
 

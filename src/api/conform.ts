@@ -14,7 +14,7 @@ import type { ConformOptions } from './option-types.js';
 import type { SearchSummary } from './search-summary.js';
 import { summarizeOutcome } from './search-summary.js';
 
-/** The result of `conform`. */
+/** The result of `conform`. The field `search` is declared in src/features/search/api.ts. */
 export interface ConformResult extends SearchSummary {
   /** What was and was not tested, as in the key `conformance` of `touchstone conform --json`. */
   summary: ConformanceSummary;

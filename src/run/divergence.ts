@@ -11,6 +11,16 @@ export interface Divergence {
   /** The differing line of each history. Absent if that history had already ended. */
   first?: string;
   second?: string;
+  /** Where further runs have differed, if their launcher can trace them. */
+  calls?: TraceDifference;
+}
+
+/** Where two traces of system calls part. A line is absent if its trace had ended. */
+export interface TraceDifference {
+  /** The last lines that both have, of the machine that differs. */
+  before: string[];
+  first?: string;
+  second?: string;
 }
 
 /** Returns the first line in which two histories differ, or undefined if they record the same run. */

@@ -59,6 +59,23 @@ export interface Launch {
   header: Pick<Header, 'native'>;
 }
 
+/** Lets one run restore snapshots of its programs' start-ups, and collects what it has restored. */
+export interface SnapshotUse {
+  /** Whether a snapshot may have been recorded at another time of day than that of the start which it replaces. */
+  allowsWrongDate: boolean;
+  allows(kind: SnapshotKind): boolean;
+  /** One entry for each restored start. */
+  restored: SnapshotKind[];
+}
+
+/** Snapshots of one kind are likely to change a run in the same way, or not at all. */
+export interface SnapshotKind {
+  programId: string;
+  /** Whether it serves only starts at the time of day at which it was recorded. */
+  isDated: boolean;
+  isRestart: boolean;
+}
+
 /** The core has no launchers. They are ordered from the fastest to the most general. */
 export const LAUNCHERS: Readonly<Record<string, Launcher>> = {};
 

@@ -4,16 +4,21 @@ import type { CapturedTraffic } from '../history/exchange.js';
 import type { History } from '../history/history.js';
 import type { NodeOutput } from '../hosts/sim/simulator.js';
 import type { Scenario } from '../scenario/scenario.js';
+import type { SnapshotUse } from './launcher.js';
 
-/** What a caller may ask of a testbed. The core only passes these on, and a testbed's feature may declare further fields. */
+/** What a caller may ask of a testbed. The core only passes these on, so a testbed may extend them with options of its own. */
 export interface TestbedOptions {
   /** Decodes and saves the traffic between servers even if the run passes. */
   keepsTraffic?: boolean | undefined;
+  /** Asks a simulation for its `traffic`, which a search has no time for. */
+  capturesTraffic?: boolean | undefined;
   /** The file for the packets of a simulation. */
   pcap?: string | undefined;
+  /** Lets simulated machines be restored from snapshots. */
+  snapshots?: SnapshotUse | undefined;
 }
 
-/** What a run yields besides its history. A testbed's feature may declare further fields. */
+/** What a run yields besides its history. */
 export interface RunOutcome {
   /** For each scenario step, the number of events that had been recorded when it finished. */
   stepRows: readonly number[];

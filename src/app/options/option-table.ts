@@ -185,7 +185,7 @@ const CORE_OPTIONS = {
   },
 } as const satisfies Record<string, OptionSpec>;
 
-/** A feature extends this interface with its options, so that the types of a request follow from the table. */
+/** The types of a request follow from this table. A feature declares its further options in src/features/NAME/options.ts. */
 export interface OptionTable extends Readonly<typeof CORE_OPTIONS> {}
 
 export type OptionName = keyof OptionTable;

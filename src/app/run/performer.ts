@@ -46,7 +46,10 @@ export interface PerformedRun {
   amendReport?(report: Report, result: RunResult): Report;
 }
 
-/** How a run depends on the others of its command. It is plain data, so that it can go to a worker. A performer's feature may add fields. */
+/**
+ * How a run depends on the others of its command. It is plain data, so that it can go to a worker. Pass it on whole, because a
+ * performer may extend it with fields of its own.
+ */
 export interface RunSharing {
   /** Set if other runs follow, which repays saving the programs' start-ups. */
   sharesStartups?: boolean | undefined;

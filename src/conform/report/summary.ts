@@ -58,7 +58,10 @@ export interface UntestedItem {
   why: string;
 }
 
-/** What a conformance test covered and what it left out. `--json` prints it as is, under `conformance`. */
+/**
+ * What a conformance test covered and what it left out. `--json` prints it as is, under `conformance`. The field `comparison` is
+ * declared in src/features/services/report/comparison.ts.
+ */
 export interface ConformanceSummary
   extends Pick<ConformancePlan, 'system' | 'userNodes' | 'host' | 'seeds' | 'oneSeed' | 'edgeOmissions'> {
   /** The numbers of scenarios in all, of those that started, of those that passed with every seed, and of those that did so except for a warning. */

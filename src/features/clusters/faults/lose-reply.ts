@@ -11,7 +11,7 @@ import { bindNodes, NODES_SCHEMA, parseMemberList } from '../../../system/faults
 import { createMachineActions, createMachineFault } from '../../simulators/native/machine-fault.js';
 import type { ReplyChoice } from '../../simulators/network/reply-choice.js';
 import { createOutsideFault, NO_CONNECTION } from './outside.js';
-import type { OutsideAction } from './outside-plan.js';
+import type { OutsideAction, OutsideFault } from './outside-plan.js';
 
 /** In `to` and `from`, this stands for all clients. Their connections belong to the adapter, so the network cannot distinguish them. */
 export const ALL_CLIENTS = 'clients';
@@ -39,7 +39,7 @@ const onMembers = createMachineFault({ name, says });
 /** Real members get no proxies for a fault that is not known in advance. */
 const GENERATED_REFUSAL = { nats: 'only a simulated member can lose a reply without a proxy under outside.proxies' };
 
-export const loseReply: Fault<Options> = {
+export const loseReply: OutsideFault<Options> = {
   name,
   says,
   schema: NODES_SCHEMA,

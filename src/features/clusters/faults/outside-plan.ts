@@ -1,5 +1,5 @@
 import type { EndSlowFault } from '../../../run/relay/slow-faults.js';
-import type { FaultTargets } from '../../../system/faults/fault.js';
+import type { Fault, FaultTargets } from '../../../system/faults/fault.js';
 import type { ReplyChoice } from '../../simulators/network/reply-choice.js';
 import type { MemberFault } from '../adapter/api/members.js';
 
@@ -36,11 +36,15 @@ export interface OutsideAction extends ReplyChoice {
   name: string;
 }
 
-declare module '../../../system/faults/fault.js' {
-  interface Fault<Options> {
-    /** Returns what the fault does to a system outside the run. */
-    outside?(options: Options): OutsideAction | undefined;
-  }
+/** A fault that may act on a system outside the run. */
+export interface OutsideFault<Options> extends Fault<Options> {
+  actsOutside: true;
+  /** Returns what the fault does to that system, or undefined if these options name only members. */
+  outside(options: Options): OutsideAction | undefined;
+}
+
+export function isOutsideFault<Options>(fault: Fault<Options>): fault is OutsideFault<Options> {
+  return 'outside' in fault;
 }
 
 /** Applies faults to a system outside the run. Unlike other faults, these take time to begin and to end. */

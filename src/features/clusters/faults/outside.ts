@@ -1,5 +1,5 @@
-import { type Fault, FaultError, type FaultTargets } from '../../../system/faults/fault.js';
-import type { OutsideAction } from './outside-plan.js';
+import { FaultError, type FaultTargets } from '../../../system/faults/fault.js';
+import type { OutsideAction, OutsideFault } from './outside-plan.js';
 
 /** The faults that act on a system outside the run, through the commands and proxies of a scenario's `outside`. */
 
@@ -20,7 +20,7 @@ export const proxyStall = createOutsideFault(
   'holds the data that passes through a proxy under outside.proxies, in both directions, until the fault ends',
 );
 
-export function createOutsideFault(kind: OutsideAction['kind'], says: string): Fault<OutsideAction> {
+export function createOutsideFault(kind: OutsideAction['kind'], says: string): OutsideFault<OutsideAction> {
   const section = kind === 'command' ? 'faults' : 'proxies';
 
   function definedNames({ outside }: FaultTargets): readonly string[] {

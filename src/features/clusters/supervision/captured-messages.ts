@@ -4,7 +4,7 @@ import type { DeliverySpec } from '../../../history/header.js';
 import { parseExactJson } from '../../../history/json/exact-json.js';
 import type { CapturedMessage } from '../../../history/member-messages.js';
 import { readNamedField } from '../../../history/rename.js';
-import type { WireMessage } from '../../simulators/network/wire.js';
+import type { DecodedWireMessage } from '../traffic/conversation.js';
 import { matchesSubject } from '../traffic/message-pattern.js';
 import { type NatsWireMessage, readNatsHeader } from '../traffic/nats/message.js';
 
@@ -13,7 +13,7 @@ const DIGEST_LENGTH = 12;
 /** Returns the event for a message on a declared subject: when its publisher writes it, and when it reaches a subscriber. */
 export function captureMessage(
   { subjects = [], id = [] }: Partial<DeliverySpec>,
-  { from, to, nats }: Pick<WireMessage, 'from' | 'to' | 'nats'>,
+  { from, to, nats }: Pick<DecodedWireMessage, 'from' | 'to' | 'nats'>,
   hasArrived: boolean,
 ): { member: string; event: CapturedMessage } | undefined {
   if (nats === undefined || nats.isDelivery !== hasArrived) return undefined;
@@ -31,7 +31,7 @@ export function createReplyCapture() {
   const inboxes = new Set<string>();
   const responders = new Set<string>();
   return {
-    capture({ from, nats }: Pick<WireMessage, 'from' | 'nats'>): { member: string; inbox: string } | undefined {
+    capture({ from, nats }: Pick<DecodedWireMessage, 'from' | 'nats'>): { member: string; inbox: string } | undefined {
       if (nats === undefined || nats.isDelivery) return undefined;
       if (from === ADAPTER_NAME && nats.replyTo !== undefined) inboxes.add(nats.replyTo);
       if (!inboxes.has(nats.subject)) return undefined;

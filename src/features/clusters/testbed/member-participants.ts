@@ -6,7 +6,7 @@ import type { RunContext } from '../../../run/runner/run-context.js';
 import type { RoutePorts } from '../../simulators/network/routes.js';
 import type { WireListener } from '../../simulators/network/wire.js';
 import { findMemberFault } from '../faults/member-fault.js';
-import { type OutsideFaults, outsideTargetsOf } from '../faults/outside-plan.js';
+import { isOutsideFault, type OutsideFaults, outsideTargetsOf } from '../faults/outside-plan.js';
 import { createRequestHolds } from '../faults/request-holds.js';
 import type { MemberHost } from '../members/member-host.js';
 import { outsideOf } from '../outside/section.js';
@@ -35,7 +35,7 @@ export function superviseOutside(
     outside: outsideTargetsOf(outsideOf(run.scenario)),
     isRelayed: false,
     planSlowFault(fault, options) {
-      const action = fault.outside?.(options);
+      const action = isOutsideFault(fault) ? fault.outside(options) : undefined;
       return action && ((onBegun) => outside!.begin(action, onBegun));
     },
   };

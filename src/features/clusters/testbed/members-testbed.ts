@@ -3,7 +3,6 @@ import { faultImpactOf, scenarioFaultsOf } from '../../../../checkers/evidence/f
 import type { History } from '../../../history/history.js';
 import type { HostNeeds, Testbed } from '../../../run/testbed.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import type { NetworkTap } from '../../simulators/network/tap.js';
 import { findUnsupportedMemberFault, whyOnlySimulated } from '../members/requirements.js';
 import { membersOf } from '../members/section.js';
 import { outsideOf } from '../outside/section.js';
@@ -13,17 +12,6 @@ import { membersSetup } from './members-setup.js';
 import { outsideTestbed } from './outside-testbed.js';
 import { describeMemberSimulation, simulateMembers } from './simulate-members.js';
 import { openTrafficEvidence } from './traffic-evidence.js';
-
-declare module '../../../run/result.js' {
-  interface TestbedOptions {
-    /** Asks a simulation for its `traffic`, which a search has no time for. */
-    capturesTraffic?: boolean | undefined;
-    /** Watches the members' traffic. Real members therefore get proxies. */
-    tap?: NetworkTap | undefined;
-    /** Watches whatever traffic the run shows anyway. Only the testbed itself sets this. */
-    captureTap?: NetworkTap | undefined;
-  }
-}
 
 /** Unmodified servers, which Touchstone starts. The run's nodes are their adapters. The scenario may have an `outside` too. */
 export const membersTestbed: Testbed = {

@@ -1,5 +1,11 @@
 import { isSystemCommand } from '../../../run/open-system.js';
-import { ATTACHED_NODES, type AttachedTestbed, type AttachTestbed, type Testbed } from '../../../run/testbed.js';
+import {
+  ATTACHED_NODES,
+  type AttachedTestbed,
+  type AttachTestbed,
+  type RealTimeOptions,
+  type Testbed,
+} from '../../../run/testbed.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { inheritForMember } from '../../../support/processes/inherited-variables.js';
 import { joinTaps, type NetworkTap } from '../../simulators/network/tap.js';
@@ -10,9 +16,14 @@ import type { OutsideSystem } from '../outside/outside-system.js';
 import { withOutsideSystem } from '../outside/scenario.js';
 import { chooseProxyUse } from '../setup/proxy-use.js';
 import { superviseMembers, superviseOutside } from './member-participants.js';
+import type { MemberTestbedOptions } from './traffic-evidence.js';
 
 /** Runs `body` while the scenario's outside system and members are set up. */
-export const withRealMembers: Testbed['withRealTime'] = (scenario, options, body) => {
+export const withRealMembers: Testbed['withRealTime'] = (
+  scenario,
+  options: RealTimeOptions & MemberTestbedOptions,
+  body,
+) => {
   const proxyUse = chooseProxyUse(scenario, options.tap !== undefined);
   const tap = joinTaps(options.captureTap, options.tap);
   return withOutsideSystem(scenario, { ...options, proxyUse }, (outside) =>

@@ -1,9 +1,10 @@
+import type { MemberTestbedOptions } from './traffic-evidence.js';
 import type { AdapterSimulator, Header } from '../../../history/header.js';
 import type { HostListener } from '../../../hosts/host.js';
 import { keyedRandom } from '../../../hosts/node-api/random.js';
 import type { SimulatorOptions } from '../../../hosts/sim/simulator.js';
 import { scenarioProcesses } from '../../../run/header.js';
-import type { RunOutcome, TestbedOptions } from '../../../run/result.js';
+import type { RunOutcome } from '../../../run/result.js';
 import type { RunParts } from '../../../run/runner/participants.js';
 import type { RunContext } from '../../../run/runner/run-context.js';
 import type { Testbed, TestbedSimulator } from '../../../run/testbed.js';
@@ -41,7 +42,7 @@ function listNativeClients(scenario: Scenario): string[][] {
 
 export function simulateMembers(
   scenario: Scenario,
-  { capturesTraffic, captureTap, snapshots, ...options }: SimulatorOptions & TestbedOptions,
+  { capturesTraffic, captureTap, snapshots, ...options }: SimulatorOptions & MemberTestbedOptions,
   listener: HostListener,
 ): TestbedSimulator {
   const plan = membersOf(scenario)!;

@@ -4,6 +4,7 @@ import type { Relay } from '../../../run/relay/relay.js';
 import type { MessageInfo } from '../../../system/faults/fault.js';
 import type { RoutePorts } from '../../simulators/network/routes.js';
 import type { WireListener } from '../../simulators/network/wire.js';
+import type { DecodedWireMessage } from '../traffic/conversation.js';
 import { matchesExchange } from '../traffic/protocols.js';
 
 /** Applies a scenario's `network` and its message faults to the packets between members. */
@@ -34,7 +35,7 @@ export function createPacketFaults(
 /** Passes decoded requests to the faults and steps whose patterns name them. */
 export function createWireFaults({ filter, triggers, watcher }: Relay): WireListener {
   const counts = new Map<string, number>();
-  return ({ from, to, exchange, isReply, nats }, hasArrived, release) => {
+  return ({ from, to, exchange, isReply, nats }: DecodedWireMessage, hasArrived, release) => {
     if (exchange.message === undefined || (isReply && hasArrived)) return undefined;
     const isNamedBy = (text: string) => matchesExchange(text, exchange);
     if (isReply)

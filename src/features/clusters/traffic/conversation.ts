@@ -31,16 +31,15 @@ export interface ConversationOptions {
   /** Receives an exchange when its request is known. The object changes until both sides have ended and all has arrived. */
   onExchange?(exchange: TrafficExchange, request: DecodedMessage): void;
   /** Receives a decoded message during the `send` that completes it. */
-  onMessage?(message: WireMessage): void;
+  onMessage?(message: DecodedWireMessage): void;
 }
 
-declare module '../../simulators/network/wire.js' {
-  interface WireMessage {
-    /** Set once for each publication and delivery of NATS. It is not masked. */
-    nats?: NatsWireMessage | undefined;
-    /** Set for each reply of Redis. It is not masked either. */
-    redis?: RedisWireCall | undefined;
-  }
+/** A decoded message, with the contents that the supervisor reads of brokers' traffic. These are not masked. */
+export interface DecodedWireMessage extends WireMessage {
+  /** Set once for each publication and delivery of NATS. */
+  nats?: NatsWireMessage | undefined;
+  /** Set for each reply of Redis. */
+  redis?: RedisWireCall | undefined;
 }
 
 const MAX_LINE_LENGTH = 400;

@@ -6,7 +6,7 @@ import { repeatIfDue, repeatThoroughly } from '../../../run/determinism.js';
 import type { Divergence } from '../../../run/divergence.js';
 import type { EarlyStop } from '../../../run/early-stop.js';
 import { findEarlyStop } from '../../../run/early-stop.js';
-import { traceDivergence } from '../../../run/launcher.js';
+import { type SnapshotUse, traceDivergence } from '../../../run/launcher.js';
 import type { RunResult } from '../../../run/result.js';
 import type { RecordedSimulation } from '../../../run/run-options.js';
 import { type CheckedRecording, checkInSimulation, runInSimulation } from '../../../run/simulate-in-memory.js';
@@ -20,7 +20,6 @@ import {
   reviewSnapshots,
   simulateFromSnapshots,
 } from '../../simulators/native/snapshot-runs.js';
-import type { SnapshotUse } from '../../simulators/native/snapshots.js';
 import { findSmallerSeed } from '../generate/smaller-runs.js';
 import { setAsideKnown } from '../kept/known-findings.js';
 import { hashBehaviours, type SeenBehaviours } from './behaviours.js';

@@ -12,6 +12,7 @@ import { runScenario } from '../../../run/run.js';
 import type { ScenarioRunOptions } from '../../../run/run-options.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { truncateText } from '../../../support/text/format-text.js';
+import type { MemberTestbedOptions } from '../../clusters/testbed/traffic-evidence.js';
 import { allowSnapshots } from '../../simulators/native/snapshot-runs.js';
 import { createConnectionLog } from '../../simulators/network/tap.js';
 import type { InterruptibleOptions } from '../../simulators/record-interruptibly.js';
@@ -53,9 +54,10 @@ async function traceRealRun(scenario: Scenario, options: TraceOptions): ReturnTy
   // The run ends after the script's last step. Its final reads are not needed, and a faulty service would make them wait for long.
   const driver: ScenarioDriver = { ...steps, start: (context) => steps.start(context, () => stepsDone.abort()) };
   const signal = AbortSignal.any([options.signal, stepsDone.signal]);
+  const watching: MemberTestbedOptions = { tap: connections.tap, keepsTraffic: true };
   const { log, traffic, history, broken, verdict } = await runScenario(
     scenario,
-    { ...options, signal, tap: connections.tap, keepsTraffic: true },
+    { ...options, signal, ...watching },
     { driver },
   );
   if (!stepsDone.signal.aborted || log === undefined) return broken ?? verdict.because;

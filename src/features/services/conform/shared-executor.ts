@@ -8,6 +8,7 @@ import { performRunTask } from '../../../app/run/run-task.js';
 import { occupiesFixedPorts } from '../../clusters/setup/proxy-use.js';
 import type { SessionPool } from '../perform/sessions/session-pool.js';
 import { canShareMembers } from '../perform/sessions/session-pool.js';
+import type { TrialHooks, TrialSharing } from '../perform/sessions/trial-hooks.js';
 
 export interface SharedExecution {
   /** The members of this process. Each worker gets its own. */
@@ -25,7 +26,7 @@ export function createSharedExecutor(
   return async (given) => {
     const sink: RunSink = {
       ...given,
-      sharingOf: (index) => ({ ...given.sharingOf(index), sharesMembers: true, isQuiet: true }),
+      sharingOf: (index): TrialSharing => ({ ...given.sharingOf(index), sharesMembers: true, isQuiet: true }),
     };
     const { tasks } = sink;
     const runElsewhere = async (count: number) =>
@@ -34,7 +35,8 @@ export function createSharedExecutor(
     async function runHere(): Promise<void> {
       const shared = withSignal(context, sink.signal);
       for (let task = sink.take(); task !== undefined; task = sink.take()) {
-        const { result, run } = await performRunTask(task, shared, { ...sink.sharingOf(task.index), sessions });
+        const hooks: TrialHooks = { ...sink.sharingOf(task.index), sessions };
+        const { result, run } = await performRunTask(task, shared, hooks);
         sink.finish(result, run?.log);
         // A simulation never returns to the event loop, where an interrupt is handled.
         await setImmediate();

@@ -12,6 +12,7 @@ import type { SimulationGuard } from '../../../conform/simulation-guard.js';
 import { findComparisonFinding } from '../compare/findings/explain-finding.js';
 import { matchesIgnored } from '../model/trials.js';
 import { canShareMembers } from '../perform/sessions/session-pool.js';
+import type { TrialSharing } from '../perform/sessions/trial-hooks.js';
 import { hasKnownCause, isFaultSymptom, type Symptom, toSymptom } from '../report/causes.js';
 import { confirmingFileOf } from '../report/finding-section.js';
 import { type FirstRaces, repeatFirstRequests, type SuiteContext } from './first-races.js';
@@ -58,7 +59,7 @@ export function createTrialSchedule(
     return {
       ...usual,
       findEarlier: (index) => firstRaces.find(planned[index].scenario),
-      repetitionOf: (index) => ({
+      repetitionOf: (index): TrialSharing => ({
         ...usual.repetitionOf?.(index),
         confirmedFindings,
         knownFindings: baseline && listKnownFindings(baseline, planned[index].scenario.file),

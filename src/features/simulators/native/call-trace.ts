@@ -1,15 +1,8 @@
+import type { TraceDifference } from '../../../run/divergence.js';
 import { maskPasswords, maskSecrets, redactUrls } from '../../../support/secrets/redact.js';
 import { createStreamRedactor } from '../../../support/secrets/redact-bytes.js';
 
 /** The trace that links/native/threads/call-trace.c writes. All machines append to one file, in the order in which they run. */
-
-/** Where two traces part. A line is absent if its trace had ended. */
-export interface TraceDifference {
-  /** The last lines that both have, of the machine that differs. */
-  before: string[];
-  first?: string;
-  second?: string;
-}
 
 const CONTEXT_LINES = 4;
 /** The machine may have been idle for long. */

@@ -1,12 +1,12 @@
 import { spawnSync } from 'node:child_process';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
+import type { SnapshotUse } from '../../../run/launcher.js';
 import { locateExecutable, readFileStart } from '../../../support/processes/executable-check.js';
 import { type GoRunCommand, parseGoRunCommand } from '../../../support/processes/go-command.js';
 import { inheritForNode } from '../../../support/processes/inherited-variables.js';
 import { forgetGoModule } from '../lockstep/wasi/go-modules.js';
 import { findCachedFolder } from './cache.js';
-import type { SnapshotUse } from './snapshots.js';
 
 /** What the native link starts for a command. Build tools and version managers have already run, outside the simulator. */
 export interface NativeProgram {

@@ -2,11 +2,11 @@ import type { History } from '../../../history/history.js';
 import { NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
 import { repeatRun } from '../../../run/determinism.js';
 import { firstDivergence } from '../../../run/divergence.js';
+import type { SnapshotKind, SnapshotUse } from '../../../run/launcher.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { withActivity } from '../../../support/activity.js';
 import { openCacheEntry } from '../../../support/files/command-cache.js';
 import { hasNativeNodes } from './native-nodes.js';
-import type { SnapshotKind, SnapshotUse } from './snapshots.js';
 
 /**
  * Decides which runs of a command may restore members from snapshots. A snapshot changes a run if it lacks something, or if it is
@@ -16,13 +16,6 @@ import type { SnapshotKind, SnapshotUse } from './snapshots.js';
  * That test cannot show that the time never matters. Only a search and the shrinker use undated snapshots, because they confirm
  * what they find, and have many runs in which to find it.
  */
-
-declare module '../../../run/result.js' {
-  interface TestbedOptions {
-    /** Lets simulated machines be restored from snapshots. */
-    snapshots?: SnapshotUse | undefined;
-  }
-}
 
 const withdrawn = (kind: SnapshotKind) => openCacheEntry('snapshots withdrawn', kind);
 const trusted = (kind: SnapshotKind) => openCacheEntry('snapshots trusted', kind);

@@ -1,3 +1,4 @@
+import type { SnapshotUse } from '../../../run/launcher.js';
 import { type CacheEntry, openCacheEntry } from '../../../support/files/command-cache.js';
 import { sum } from '../../../support/numbers.js';
 
@@ -9,21 +10,6 @@ import { sum } from '../../../support/numbers.js';
  *   or restarts that are aligned to the same time.
  * - An undated snapshot serves all other starts of a search. Its program has seen a wrong time, which may change the run.
  */
-
-/** Lets one run use snapshots, and collects what it has used. */
-export interface SnapshotUse {
-  allowsWrongDate: boolean;
-  allows(kind: SnapshotKind): boolean;
-  /** One entry for each restored start. */
-  restored: SnapshotKind[];
-}
-
-/** Snapshots of one kind are likely to change a run in the same way, or not at all. */
-export interface SnapshotKind {
-  programId: string;
-  isDated: boolean;
-  isRestart: boolean;
-}
 
 export interface StartupIdentity {
   /** See NativeServer. */

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { LinkLimitError, NotSimulableError } from '../../../hosts/sim/not-simulable-error.js';
 import { escapeTerminal } from '../../../report/escape.js';
-import type { Divergence } from '../../../run/divergence.js';
+import type { Divergence, TraceDifference } from '../../../run/divergence.js';
 import { recordInSimulation } from '../../../run/simulate-in-memory.js';
 import { withSimulator } from '../../../scenario/overrides.js';
 import type { Scenario } from '../../../scenario/scenario.js';
@@ -11,14 +11,7 @@ import { withActivity } from '../../../support/activity.js';
 import { guardFolder, removeGuardedFolder } from '../../../support/processes/process-groups.js';
 import { truncateText } from '../../../support/text/format-text.js';
 import { discardPooledProcesses } from '../lockstep/pool.js';
-import { chooseTraceFile, compareTraces, type TraceDifference } from './call-trace.js';
-
-declare module '../../../run/divergence.js' {
-  interface Divergence {
-    /** Where further runs have differed in their system calls. */
-    calls?: TraceDifference;
-  }
-}
+import { chooseTraceFile, compareTraces } from './call-trace.js';
 
 const TRACED_RUNS = 3;
 

@@ -11,6 +11,7 @@ import { deriveReportOutcome } from '../../../report/outcome.js';
 import type { RecordedSimulation } from '../../../run/run-options.js';
 import { userCommandsOf } from '../../../run/user-programs.js';
 import { runFirstSeed } from '../../search/explore/try-seeds.js';
+import type { TrialHooks, TrialSharing } from '../../services/perform/sessions/trial-hooks.js';
 import { fetchRecording, type RunPlan } from '../conformance/admit-runs.js';
 import { decodeRunRecording, type RunRecording } from '../conformance/run-recording.js';
 import { jobDigest } from '../job/compare-jobs.js';
@@ -110,12 +111,14 @@ async function collectRuns(job: QueuedJob, sink: RunSink, context: AppContext): 
         reportGivenUp(givenUp.splice(0));
         if (sink.isStopped()) return undefined;
         const { coverage, statistics } = ('passed' in recording && recording.passed) || {};
-        const { result: ended, run } = await performRunTask(tasks[index]!, quiet, {
+        const { confirmedFindings, knownFindings }: TrialSharing = sink.sharingOf(index);
+        const hooks: TrialHooks = {
           recorded: () => unwrapRecording(recording),
-          confirmedFindings: sink.sharingOf(index).confirmedFindings,
-          knownFindings: sink.sharingOf(index).knownFindings,
+          confirmedFindings,
+          knownFindings,
           amendReport: (report) => (statistics === undefined ? report : { ...report, statistics }),
-        });
+        };
+        const { result: ended, run } = await performRunTask(tasks[index]!, quiet, hooks);
         sink.finish('report' in ended ? { ...ended, coverage, worker } : { ...ended, worker }, run?.log);
         done = index + 1;
         return undefined;

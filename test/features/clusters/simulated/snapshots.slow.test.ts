@@ -10,8 +10,8 @@ import {
   isRestored,
   simulateFromSnapshots,
 } from '../../../../src/features/simulators/native/snapshot-runs.js';
-import type { SnapshotUse } from '../../../../src/features/simulators/native/snapshots.js';
 import { digestRun } from '../../../../src/run/divergence.js';
+import type { SnapshotUse } from '../../../../src/run/launcher.js';
 import { openScenario } from '../../../../src/run/open-scenario.js';
 import { recordInSimulation } from '../../../../src/run/simulate-in-memory.js';
 import type { Scenario } from '../../../../src/scenario/scenario.js';

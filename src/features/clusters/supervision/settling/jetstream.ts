@@ -1,5 +1,5 @@
 import { ADAPTER_NAME } from '../../../../history/event.js';
-import type { WireMessage } from '../../../simulators/network/wire.js';
+import type { DecodedWireMessage } from '../../traffic/conversation.js';
 import { generalizeSubject, matchesSubject } from '../../traffic/message-pattern.js';
 import { type NatsWireMessage, parseAckSubject } from '../../traffic/nats/message.js';
 import { readJetStreamCall } from '../../traffic/nats/text.js';
@@ -37,7 +37,7 @@ export function createJetStreamBacklog(context: WorkContext) {
   const streams: Streams = new Map();
   return {
     /** Each message is observed twice: when it is sent, and when it has arrived. */
-    observe(message: WireMessage, hasArrived: boolean): void {
+    observe(message: DecodedWireMessage, hasArrived: boolean): void {
       const { nats } = message;
       if (nats === undefined) return;
       const isAtBroker = nats.isDelivery ? !hasArrived : hasArrived;
@@ -81,7 +81,7 @@ function storeMessage(
 function readPublication(
   streams: Streams,
   { subject, replyTo, payload }: NatsWireMessage,
-  { from, connection }: WireMessage,
+  { from, connection }: DecodedWireMessage,
   context: WorkContext,
 ): void {
   const acknowledged = parseAckSubject(subject);
@@ -100,7 +100,12 @@ function readPublication(
 }
 
 /** Reads the broker's reply to a publication, or to a call of its API such as `CONSUMER.DELETE.orders.worker`. */
-function readReply(streams: Streams, { payload }: NatsWireMessage, message: WireMessage, context: WorkContext): void {
+function readReply(
+  streams: Streams,
+  { payload }: NatsWireMessage,
+  message: DecodedWireMessage,
+  context: WorkContext,
+): void {
   const { topic = '' } = message.exchange;
   const [object, verb, stream = '', name = ''] = readJetStreamCall(topic).split('.');
   const isApiCall = object !== '';

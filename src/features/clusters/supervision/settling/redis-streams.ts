@@ -1,5 +1,5 @@
 import { ADAPTER_NAME } from '../../../../history/event.js';
-import type { WireMessage } from '../../../simulators/network/wire.js';
+import type { DecodedWireMessage } from '../../traffic/conversation.js';
 import type { RespValue } from '../../traffic/redis/call.js';
 import { isRespError } from '../../traffic/redis/resp.js';
 import type { OpenWork, WorkContext } from './work.js';
@@ -72,7 +72,7 @@ export function createRedisStreamBacklog({ now, isCaused, isDraining }: WorkCont
   }
 
   return {
-    observe({ redis, to }: WireMessage, hasArrived: boolean): void {
+    observe({ redis, to }: DecodedWireMessage, hasArrived: boolean): void {
       if (redis === undefined || hasArrived || isRespError(redis.reply)) return;
       const { name, words, reply } = redis;
       const [, key = '', group = ''] = words;
@@ -103,7 +103,10 @@ export function createRedisStreamBacklog({ now, isCaused, isDraining }: WorkCont
 }
 
 /** Removes the entries whose IDs a command names. If the decoder has kept only its first words, it may have named any of them. */
-function removeEntries(groups: readonly ConsumerGroup[], { words, size }: NonNullable<WireMessage['redis']>): void {
+function removeEntries(
+  groups: readonly ConsumerGroup[],
+  { words, size }: NonNullable<DecodedWireMessage['redis']>,
+): void {
   const isTruncated = size > words.length;
   for (const { unacknowledged } of groups)
     if (isTruncated) unacknowledged.clear();

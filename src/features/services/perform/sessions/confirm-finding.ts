@@ -28,7 +28,6 @@ import { rulesInReportOrder } from '../../../../../checkers/base/violation-order
 import { violatedRules } from '../../../../../checkers/verdict/expected-verdict.js';
 import { concludeObligations } from '../../../../../checkers/verdict/obligations/conclude.js';
 import { createOutputDirectory, writeOutputFile } from '../../../../app/reports/output-paths.js';
-import type { RunSharing } from '../../../../app/run/performer.js';
 import { formatScenarioFor } from '../../../../app/scenario-files.js';
 import type { TrialTest } from '../../../../history/trial-events.js';
 import { scenarioNameOf } from '../../../../report/report.js';
@@ -56,6 +55,7 @@ import { countServedRequests, type RequestScript, replaceTrialsByLoad, withAgedM
 import { allowTestedSnapshots, type SessionPool } from './session-pool.js';
 import { FAILED_ASSERTION } from './session-tasks.js';
 import { canOverlap, confirmBesideWatch, makeRoomFor } from './shared-run.js';
+import type { TrialSharing } from './trial-hooks.js';
 
 type Rerun = (scenario: Scenario) => Promise<RunResult>;
 
@@ -90,7 +90,7 @@ export function findNewFinding(screened: RunResult, known: readonly string[]): C
 export function chooseFindingToConfirm(
   screened: RunResult,
   finding: ComparisonFinding,
-  { confirmedFindings = [], knownFindings }: RunSharing,
+  { confirmedFindings = [], knownFindings }: TrialSharing,
 ): ComparisonFinding | undefined {
   function isConfirmed(one: ComparisonFinding): boolean {
     const symptom = toSymptom(one);
@@ -122,7 +122,7 @@ export function mergeDataFindings(result: RunResult, screened?: RunResult, known
 }
 
 /** An exit or a failed assertion is named by its message and function. If that name has repeated on new members, so has its cause. */
-function hasOnlyConfirmedFailures({ checks }: RunResult, { confirmed = [] }: RunSharing): boolean {
+function hasOnlyConfirmedFailures({ checks }: RunResult, { confirmed = [] }: TrialSharing): boolean {
   const areNamed = checks.every(({ violations }) => violations.every(({ name }) => name !== undefined));
   const ids = listFindingIds(checks);
   return areNamed && ids.length > 0 && ids.every((id) => confirmed.includes(id));
@@ -132,7 +132,7 @@ function hasOnlyConfirmedFailures({ checks }: RunResult, { confirmed = [] }: Run
 export async function confirmFinding(
   screened: RunResult,
   options: ScenarioRunOptions,
-  { sessions, ...policy }: RunSharing & { sessions?: SessionPool | undefined },
+  { sessions, ...policy }: TrialSharing & { sessions?: SessionPool | undefined },
 ): Promise<RunResult | undefined> {
   const newFinding = findNewFinding(screened, policy.knownFindings ?? []);
   const reported = newFinding ?? findComparisonFinding(screened.checks);

@@ -1,32 +1,18 @@
-import type { ConfirmRun, PendingRun, PerformedRun, PerformRun, RunHooks } from '../../../../app/run/performer.js';
+import type { ConfirmRun, PendingRun, PerformedRun, PerformRun } from '../../../../app/run/performer.js';
 import { rerunArguments } from '../../../../app/run/run-one.js';
 import { type Report, withSections } from '../../../../report/report.js';
 import type { RunResult } from '../../../../run/result.js';
 import { publishWork } from '../../../../support/work-channel.js';
 import { trialsOf } from '../../definition/trials.js';
-import type { Symptom } from '../../report/causes.js';
 import { createFindingSection } from '../../report/finding-section.js';
 import { confirmFinding, mergeDataFindings } from './confirm-finding.js';
 import { createSessionPool, type SessionPool } from './session-pool.js';
 import { makeRoomFor, recordOnSharedMembers } from './shared-run.js';
-
-declare module '../../../../app/run/performer.js' {
-  interface RunSharing {
-    /** Lets scenarios with trials share the members of the process that runs them. */
-    sharesMembers?: boolean;
-    /** The findings of the comparison that an earlier run has confirmed. */
-    confirmedFindings?: readonly Symptom[] | undefined;
-  }
-
-  interface RunHooks {
-    /** The members that the command keeps running in its own process. */
-    sessions?: SessionPool;
-  }
-}
+import type { TrialHooks } from './trial-hooks.js';
 
 let workerSessions: SessionPool | undefined;
 
-function sessionsOf({ sessions, sharesMembers }: RunHooks): SessionPool | undefined {
+function sessionsOf({ sessions, sharesMembers }: TrialHooks): SessionPool | undefined {
   return sessions ?? (sharesMembers ? (workerSessions ??= createSessionPool()) : undefined);
 }
 

@@ -1,5 +1,6 @@
 import { canonicalJson } from '../../../../history/json/exact-json.js';
 import { firstDivergence } from '../../../../run/divergence.js';
+import type { SnapshotUse } from '../../../../run/launcher.js';
 import type { RecordedSimulation } from '../../../../run/run-options.js';
 import type { Scenario } from '../../../../scenario/scenario.js';
 import { publishWork } from '../../../../support/work-channel.js';
@@ -11,7 +12,6 @@ import {
   isRestored,
   reviewSnapshots,
 } from '../../../simulators/native/snapshot-runs.js';
-import type { SnapshotUse } from '../../../simulators/native/snapshots.js';
 import { trialsOf } from '../../definition/trials.js';
 import type { TracedRun, TraceSettings } from '../../model/traced-run.js';
 import type { ComparisonPreview } from '../rounds/preview.js';

@@ -11,6 +11,7 @@ import type { RunCleanup } from '../../../../run/testbed.js';
 import type { Scenario } from '../../../../scenario/scenario.js';
 import { guardFolder, removeGuardedFolder } from '../../../../support/processes/process-groups.js';
 import { createTrafficCapture } from '../../../clusters/capture/traffic-capture.js';
+import type { MemberTestbedOptions } from '../../../clusters/testbed/traffic-evidence.js';
 import { createConnectionLog, joinTaps } from '../../../simulators/network/tap.js';
 import type { TimedEvent } from '../trial/excerpt.js';
 
@@ -52,8 +53,13 @@ export function startSessionRun(
     try {
       // This lets the caller register its first task, which must see the progress of the start.
       await Promise.resolve();
-      const tap = joinTaps(capture.tap, connections.tap);
-      outcome = await RUN_ON_HOST[options.host.kind](scenario, { ...options, out: folder, tap }, control, place);
+      const watching: MemberTestbedOptions = { tap: joinTaps(capture.tap, connections.tap) };
+      outcome = await RUN_ON_HOST[options.host.kind](
+        scenario,
+        { ...options, out: folder, ...watching },
+        control,
+        place,
+      );
       // The outcome may lack the output of the members. It is then read from their log files now, before the folder is removed.
       outcome = { ...outcome, output: outcome.output ?? readLogFiles(folder) };
     } catch (error) {
