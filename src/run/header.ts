@@ -51,7 +51,7 @@ export function createRunHeader(
     seed: scenario.seed,
     checks: scenario.checks,
     conditions: conditionsOf(scenario),
-    scenario: scenario.live === undefined ? recordedScenarioSource(scenario) : null,
+    scenario: scenario.callerDriven === undefined ? recordedScenarioSource(scenario) : null,
     workloadRevision: REVISION,
     ...(scenario.limits.patience !== undefined && { patience: scenario.limits.patience }),
     ...(where.native && { native: where.native }),
@@ -75,8 +75,8 @@ export function recordedScenarioSource(scenario: Scenario): unknown {
 }
 
 /** Returns whether the run needs the client `admin`, which is built in even if the others are the user's program. */
-export function hasAdminClient({ workload, steps = [], live }: Scenario): boolean {
-  if (live !== undefined) return live.hasAdmin;
+export function hasAdminClient({ workload, steps = [], callerDriven }: Scenario): boolean {
+  if (callerDriven !== undefined) return callerDriven.hasAdmin;
   return workload?.reshard !== undefined || steps.some((step) => 'move' in step || 'reshard' in step);
 }
 
@@ -92,7 +92,7 @@ export function isAuxiliaryClient(scenario: Scenario, client: string): boolean {
 
 /** Returns the scenario's own clients in order of first appearance. */
 export function scenarioClients(scenario: Scenario): string[] {
-  if (scenario.live !== undefined) return scenario.live.clients;
+  if (scenario.callerDriven !== undefined) return scenario.callerDriven.clients;
   if (scenario.workload !== undefined) {
     return Array.from({ length: scenario.workload.clients }, (_, index) => `c${index + 1}`);
   }

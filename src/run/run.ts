@@ -81,8 +81,8 @@ export async function runScenario(
     hasPassed = result.verdict.verdict === 'pass' && result.asExpected;
     return evidence.save(result, folder, recorded?.readRest);
   } catch (error) {
-    // The native simulator repeats such a run under the same name. A live run cannot be repeated.
-    if (error instanceof LinkLimitError && isAutomaticSimulator(scenario) && scenario.live === undefined)
+    // The next launcher repeats such a run under the same name, unless its steps came from the caller.
+    if (error instanceof LinkLimitError && isAutomaticSimulator(scenario) && scenario.callerDriven === undefined)
       rmSync(folder, { recursive: true, force: true });
     if (error instanceof UnmaskableSecretError) cleanups.push(() => rm(folder, { recursive: true, force: true }));
     if (!(error instanceof RunNotStartedError)) throw error;

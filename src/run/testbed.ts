@@ -64,7 +64,7 @@ export interface Testbed {
 }
 
 /** What decides which hosts can run a scenario. */
-export type HostNeeds = Pick<Scenario, 'definition' | 'plans' | 'faults' | 'steps' | 'live' | 'isRecorded'>;
+export type HostNeeds = Pick<Scenario, 'definition' | 'plans' | 'faults' | 'steps' | 'callerDriven' | 'isRecorded'>;
 
 export type RunFindings = Pick<RunResult, 'checks' | 'unmet' | 'verdict'>;
 

@@ -8,9 +8,13 @@ export function faultModelOf({ definition, tolerates }: Pick<Scenario, 'definiti
 }
 
 /** Returns which of the conditions in a spec's `tolerates` the scenario's network and faults can cause. */
-export function conditionsOf({ network, faults, live }: Pick<Scenario, 'network' | 'faults' | 'live'>): Conditions {
-  // A live run may still get any fault.
-  if (live !== undefined) return { loss: true, duplication: true, reordering: true, crashes: true };
+export function conditionsOf({
+  network,
+  faults,
+  callerDriven,
+}: Pick<Scenario, 'network' | 'faults' | 'callerDriven'>): Conditions {
+  // The caller may still add any fault.
+  if (callerDriven !== undefined) return { loss: true, duplication: true, reordering: true, crashes: true };
   const conditions: Conditions = {
     loss: network.loss > 0,
     duplication: network.duplicate > 0,

@@ -35,8 +35,8 @@ export interface Scenario {
   /** At most one of `workload` and `steps` is set. Only a section can replace both. */
   workload?: ScenarioWorkload;
   steps?: ScenarioStep[];
-  /** Set while a live run is in progress. Its steps are not known yet, so this lists the clients that they may use. */
-  live?: { clients: string[]; hasAdmin: boolean };
+  /** Set if the caller supplies the steps while the run is in progress. They are not known yet, so this lists the clients that they may use. */
+  callerDriven?: { clients: string[]; hasAdmin: boolean };
   /** The optional features that the nodes must support, such as `migration`. Absent if there are none. */
   features?: string[];
   /** The named requirements that it tests, including those of its steps. Absent if there are none. */

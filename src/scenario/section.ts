@@ -99,6 +99,11 @@ export function isDrivenBySection(scenario: Pick<Scenario, 'plans'>): boolean {
   return listPlannedRows(scenario, SECTIONS).some(({ listRequests }) => listRequests !== undefined);
 }
 
+/** Whether a run may get steps and faults that are not known when it starts. */
+export function hasUnplannedSteps(scenario: Pick<Scenario, 'plans' | 'callerDriven'>): boolean {
+  return scenario.callerDriven !== undefined || isDrivenBySection(scenario);
+}
+
 export function hasPinnedSchedule(scenario: Pick<Scenario, 'plans'>): boolean {
   return listPlannedRows(scenario, SECTIONS).some(({ pinsSchedule }) => pinsSchedule);
 }

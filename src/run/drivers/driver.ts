@@ -113,7 +113,7 @@ export interface DriverContext extends WorkloadContext {
   toggleFault(what: 'begin' | 'end', fault: number, aliases?: NodeAliases): void;
   /** Calls `then` when the commands that begin or end outside faults have finished, which may be at once. */
   awaitFaults(then: () => void): void;
-  /** Adds a fault that the scenario did not have when the run started. Only a live run may do that. */
+  /** Adds a fault that the scenario did not have when the run started. Only a run for which `hasUnplannedSteps` holds may do that. */
   addFault(fault: PlannedFault): void;
   /** Returns the nodes and client processes that do not support an optional feature. */
   findLacking(feature: string): string[];

@@ -16,7 +16,7 @@ function setup(nodeCount = 3, options: Partial<FloodLimitOptions> = {}) {
     delay: () => network.delayMs * 1e6,
     countInFlight: () => network.inFlight,
     countUnread: (node) => network.unread[node] ?? 0,
-    isLive: false,
+    isCallerDriven: false,
     cutOff: (node, incarnation, why) => reports.push(`${node}.${incarnation} ${why}`),
     factor: 1,
     onFlood: (why) => reports.push(why),

@@ -14,7 +14,7 @@ export const INCARNATION_LIMITS = {
 export interface IncarnationLimitOptions {
   now(): number;
   /** If true, each second raises the limits as a delivery does, because the run has no end. */
-  isLive: boolean;
+  isCallerDriven: boolean;
   /** `limits.traffic`. */
   factor: number;
   onExceeded(traffic: string): void;
@@ -29,14 +29,14 @@ interface Usage {
   publications: number;
   bytes: number;
   deliveries: number;
-  /** The seconds of a live run that have raised the limits. */
+  /** The seconds of a caller-driven run that have raised the limits. */
   seconds: number;
   brokerErrors: number;
   isCutOff: boolean;
 }
 
 /** The allowances of each process. See flood-limit.ts. */
-export function createIncarnationLimits({ now, isLive, factor, onExceeded, cutOff }: IncarnationLimitOptions) {
+export function createIncarnationLimits({ now, isCallerDriven, factor, onExceeded, cutOff }: IncarnationLimitOptions) {
   const usages = new Map<string, Usage>();
 
   function usageOf(node: string, incarnation: number): Usage {
@@ -72,7 +72,7 @@ export function createIncarnationLimits({ now, isLive, factor, onExceeded, cutOf
     },
     admit(node: string, incarnation: number, bytes: number): boolean {
       const usage = usageOf(node, incarnation);
-      if (isLive) {
+      if (isCallerDriven) {
         const before = usage.seconds;
         usage.seconds = Math.floor(now() / 1e9);
         grant(usage, usage.seconds - before);

@@ -4,7 +4,7 @@ import { harnessOf } from '../../history/event.js';
 import { rolesOf } from '../../history/groups.js';
 import { traitsOf } from '../../history/traits.js';
 import { STDIO_INIT_MSG_ID } from '../../hosts/node-api/transport.js';
-import { isDrivenBySection } from '../../scenario/section.js';
+import { hasUnplannedSteps } from '../../scenario/section.js';
 import { createMsgIdCounter } from '../../system/clients/session.js';
 import { createFailureDetector, formatSilentSince } from '../failure-detector.js';
 import { createFloodLimit, type FloodLimit } from '../flood/flood-limit.js';
@@ -54,7 +54,7 @@ export function createRunComponents(run: RunContext, supervise: Supervise, event
     faults: scenario.faults,
     surface: participants.faults,
     awaitsStart: scenario.given !== undefined || scenario.workload?.awaitService === true,
-    mayAddFaults: scenario.live !== undefined || isDrivenBySection(scenario),
+    mayAddFaults: hasUnplannedSteps(scenario),
     background: run.system.spec.background,
     ...(!traits.allowsUndeclaredNames && { knownTypes: new Set(messageContractOf(run.system.spec).messages.keys()) }),
     roles: rolesOf(header),
@@ -160,7 +160,7 @@ function createRunFloodLimit(run: RunContext, components: () => RunComponents): 
     delay: () => Math.max(0, components().relay.latestDue() - host.now()),
     countInFlight: () => components().relay.allInFlight(),
     countUnread: (node) => host.countUnread?.(node, components().supervisor.incarnationOf(node)) ?? 0,
-    isLive: scenario.live !== undefined,
+    isCallerDriven: scenario.callerDriven !== undefined,
     cutOff(node, incarnation, why) {
       record({ v: 'run', k: 'misbehaved', node, life: incarnation, why });
       components().supervisor.cutOff(node, incarnation);

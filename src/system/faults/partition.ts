@@ -7,7 +7,7 @@ interface PartitionOptions {
   drop: boolean;
   /**
    * Whether all clients are cut off from the named side. Otherwise only clients listed in a group are affected. They are
-   * not listed here, because a live run may get new clients while the partition lasts.
+   * not listed here, because a caller-driven run may get new clients while the partition lasts.
    */
   clients?: true;
 }

@@ -4,7 +4,7 @@ import type { CapturedTraffic } from '../../../history/exchange.js';
 import type { History } from '../../../history/history.js';
 import { maskDocument, rememberHistorySecrets } from '../../../history/output-masking.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { isDrivenBySection } from '../../../scenario/section.js';
+import { hasUnplannedSteps } from '../../../scenario/section.js';
 import { replaceFile } from '../../../support/files/replace-file.js';
 import { isWirePattern, listFaultPatterns, type MessagePattern } from '../../../system/faults/fault.js';
 import { membersOf } from '../members/section.js';
@@ -13,14 +13,13 @@ import { serializeTraffic, TRAFFIC_FILE } from '../traffic/traffic-file.js';
 /** Whether the members' connections must be decoded during the run. A live run may get any step later. */
 export function needsDecodedTraffic(scenario: Scenario): boolean {
   if (scenario.definition?.spec.delivery?.subjects !== undefined || tracksBackgroundWork(scenario)) return true;
-  if (mayLoseRequests(scenario)) return true;
-  return scenario.live !== undefined || isDrivenBySection(scenario) || listWirePatterns(scenario).length > 0;
+  return mayLoseRequests(scenario) || listWirePatterns(scenario).length > 0;
 }
 
 /** Trials and live runs add their faults later. */
 export function mayLoseRequests(scenario: Scenario): boolean {
   if (scenario.faults.some(({ fault }) => fault === 'lose-request')) return true;
-  return scenario.live !== undefined || isDrivenBySection(scenario);
+  return hasUnplannedSteps(scenario);
 }
 
 /** A cluster without further groups has neither workers nor a broker, so it is spared the decoding. */

@@ -64,13 +64,13 @@ export async function withOutsideSystem<Outcome extends { broken?: string | unde
 }
 
 function findMemberNeeds(scenario: Scenario, proxyUse: MemberNeeds['proxyUse']): Omit<MemberNeeds, 'afterVerdict'> {
-  const { faults, live } = scenario;
+  const { faults, callerDriven } = scenario;
   return {
     proxyUse,
     hasNamespaces: proxyUse === undefined && whyNoNamespaces(scenario) === undefined,
     // The faults of a live run are not known yet.
     hasLossyDisks:
-      live === undefined
+      callerDriven === undefined
         ? faults.some((one) => injectsFault(one, 'power-loss'))
         : whyNoLossyDisk(scenario) === undefined,
     ...findAdapterNeeds(scenario),

@@ -1,6 +1,6 @@
 import { LONG_SILENCE } from '../../../../checkers/evidence/availability/thresholds.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { isDrivenBySection } from '../../../scenario/section.js';
+import { hasUnplannedSteps } from '../../../scenario/section.js';
 import { clusterOf } from '../adapter/api/members.js';
 
 const USUAL_TIMEOUT = 5e9;
@@ -16,8 +16,7 @@ export function withPatientClients(scenario: Scenario): Scenario {
   const { definition, limits, faults, network } = scenario;
   const source: Record<string, unknown> = Object(scenario.source);
   const isStated = (Object(source.limits).timeout ?? definition.limits?.timeout) !== undefined;
-  const mayHaveFaults =
-    faults.length > 0 || network.loss > 0 || scenario.live !== undefined || isDrivenBySection(scenario);
+  const mayHaveFaults = faults.length > 0 || network.loss > 0 || hasUnplannedSteps(scenario);
   // Generated steps measure the members, or test them for one thing.
   const isProbe = source.generated === true && scenario.workload === undefined;
   // What looks like the silence of a console may be a wrong pattern, however long it lasts.

@@ -44,7 +44,7 @@ function whyUnsupported(...[scenario, host, checkFaults]: Parameters<Testbed['wh
 
 /** Returns an error message if a run in real time must decode the members' requests, but cannot. */
 function whyTrafficIsHidden(scenario: HostNeeds): string | undefined {
-  if (scenario.live !== undefined && scenario.faults.some(actsOnTraffic))
+  if (scenario.callerDriven !== undefined && scenario.faults.some(actsOnTraffic))
     return 'a live run can act on the requests of members only with --sim.';
   const obstacle = needsProxies(scenario) ? whyNoProxies(scenario) : undefined;
   if (obstacle === undefined) return undefined;

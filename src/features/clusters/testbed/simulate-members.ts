@@ -1,4 +1,3 @@
-import type { MemberTestbedOptions } from './traffic-evidence.js';
 import type { AdapterSimulator, Header } from '../../../history/header.js';
 import type { HostListener } from '../../../hosts/host.js';
 import { keyedRandom } from '../../../hosts/node-api/random.js';
@@ -24,6 +23,7 @@ import { createClusterSimulator } from '../simulated/cluster-simulator.js';
 import { findMemberInputs } from '../simulated/member-inputs.js';
 import { explainCertificateDate } from '../supervision/certificate-date.js';
 import { type MemberParticipants, superviseMembers } from './member-participants.js';
+import type { MemberTestbedOptions } from './traffic-evidence.js';
 
 export function describeMemberSimulation(scenario: Scenario): ReturnType<Testbed['describeSimulation']> {
   const plan = membersOf(scenario)!;
@@ -114,7 +114,7 @@ function wrapListener(listener: HostListener, current: () => Supervised): Networ
 /** Returns what runs the adapter. A refusal by the Node.js link starts the run again, which a live run cannot do. */
 function chooseAdapterSimulator(scenario: Scenario): AdapterSimulator {
   const isAutomatic = isAutomaticSimulator(scenario) && membersOf(scenario)!.members.adapterSimulator !== 'native';
-  return isAutomatic && scenario.live === undefined ? 'portable' : 'native';
+  return isAutomatic && scenario.callerDriven === undefined ? 'portable' : 'native';
 }
 
 /** Slack hides what depends on fine timing, so some seeds have only as much as Linux has by default. */

@@ -106,7 +106,7 @@ export async function openLiveRun(base: Scenario, options: LiveRunOptions): Prom
     (id) => !base.nodes.some((node) => node.id === id),
   );
   const hasAdmin = findMigrationOperation(system.operations) !== undefined;
-  const result = runScenario({ ...base, live: { clients, hasAdmin } }, options, {
+  const result = runScenario({ ...base, callerDriven: { clients, hasAdmin } }, options, {
     driver,
     wrapRecorder: (recorder) =>
       observeEvents(recorder, (event, time, row) => {

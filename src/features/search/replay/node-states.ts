@@ -31,7 +31,7 @@ export function takeNodeStates(
   events: readonly number[],
 ): NodeStates | undefined {
   // Only Node.js programs can offer one.
-  if (!hasHostablePrograms(scenario) || scenario.live !== undefined) return undefined;
+  if (!hasHostablePrograms(scenario) || scenario.callerDriven !== undefined) return undefined;
   // A node has its part in an operation when it replies.
   const rows = events.map((row) => lastRepliesOf(history).get(row)?.row ?? row).sort((a, b) => b - a);
   const named = new Set(rows.map((row) => history.processes[history.process[row]]?.participant));

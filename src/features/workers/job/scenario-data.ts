@@ -39,7 +39,7 @@ const FIELD_ORIGINS = {
   client: 'worker',
   isRecorded: 'never',
   hasConfigOverride: 'never',
-  live: 'never',
+  callerDriven: 'never',
   plans: 'by plan',
 } as const satisfies Record<keyof Scenario, 'job' | 'label' | 'worker' | 'never' | 'by plan'>;
 
