@@ -1,4 +1,5 @@
 import { maskDocument, maskReportText } from '../history/output-masking.js';
+import { quoteUnlessPlain } from '../support/processes/quote-for-sh.js';
 import { maskSecrets, WORD_OR_NUMBER } from '../support/secrets/redact.js';
 
 /**
@@ -38,14 +39,14 @@ export function escapeXmlData(text: string): string {
     .replace(/[\t\n\r]/g, (c) => `&#${c.charCodeAt(0)};`);
 }
 
+/** A value or a flag that needs no quotes. */
+const PLAIN_ARGUMENT = /^(?![-=])[A-Za-z0-9_./:=@%+,-]+$|^--?[a-z][a-z0-9-]*$/;
+
 /** Quotes one argument for a POSIX shell. Unprintable characters use the `$'...'` syntax of bash and zsh. */
 export function quoteShellWord(argument: string): string {
   // A seed or the name of a system may equal a weak password, and the command must still work.
   const word = WORD_OR_NUMBER.test(argument) ? argument : maskSecrets(argument);
-  if (escapeTerminalData(word) === word) {
-    const plain = /^(?![-=])[A-Za-z0-9_./:=@%+,-]+$|^--?[a-z][a-z0-9-]*$/.test(word);
-    return plain ? word : `'${word.replace(/'/g, "'\\''")}'`;
-  }
+  if (escapeTerminalData(word) === word) return quoteUnlessPlain(word, PLAIN_ARGUMENT);
   const quoted = word
     .replace(/[\\']/g, '\\$&')
     .replace(UNPRINTABLE, (c) => escapeCharacter(c, /* forBash */ true))

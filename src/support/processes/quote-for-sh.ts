@@ -1,6 +1,11 @@
 /** Unlike `quoteShellWord`, which is for terminals, this uses no syntax that /bin/sh may lack. */
 export function quoteForSh(word: string): string {
-  if (/^[\w./-]+$/.test(word)) return word;
+  return quoteUnlessPlain(word, /^[\w./-]+$/);
+}
+
+/** Puts a word in single quotes, unless it matches `plain`. Which words are safe without them depends on where they are used. */
+export function quoteUnlessPlain(word: string, plain: RegExp): string {
+  if (plain.test(word)) return word;
   return `'${word.replaceAll("'", `'\\''`)}'`;
 }
 

@@ -1,5 +1,5 @@
 /** Just enough of the shell's syntax to take a start command apart. Words keep their quotes, so they can be joined again. */
-import { quoteForSh } from './quote-for-sh.js';
+import { quoteUnlessPlain } from './quote-for-sh.js';
 
 const QUOTED = String.raw`'[^']*'|"(?:\\.|[^"\\])*"|\\.`;
 const WORD = new RegExp(String.raw`(?:${QUOTED}|\S)+`, 'gs');
@@ -18,7 +18,7 @@ export function unquoteShellWord(word: string): string {
 
 /** Leaves addresses and options without quotes, as people write them. */
 export function quoteCommandWord(word: string): string {
-  return /^[\w./:=,@+-]+$/.test(word) ? word : quoteForSh(word);
+  return quoteUnlessPlain(word, /^[\w./:=,@+-]+$/);
 }
 
 /** Splits a script at `&&`, `;` and line breaks, and returns the words of each command. */
