@@ -10,7 +10,7 @@ export function withRelativePaths(text: string, folder: string): string {
   for (const base of existsSync(folder) ? [folder, realpathSync(folder)] : [folder]) {
     const git = findUpward('.git', base);
     for (const root of git === undefined ? [base] : [base, dirname(git)]) {
-      const pattern = new RegExp(`(?:file://|(?<![\\w./-]))${root.replace(/\W/g, '\\$&')}/`, 'g');
+      const pattern = new RegExp(`(?:file://|(?<![\\w./-]))${RegExp.escape(root)}/`, 'g');
       if (root !== '/') result = result.replace(pattern, `${relative(base, root) || '.'}/`);
     }
   }

@@ -113,7 +113,7 @@ function findKeys(text: string, path: FieldPath): number {
   let offset = 0;
   for (const key of path) {
     if (typeof key !== 'string') continue;
-    const pattern = new RegExp(`(?<![\\w$.])${key.replace(/[^\w]/g, '\\$&')}['"]?\\s*[:(=]`, 'g');
+    const pattern = new RegExp(`(?<![\\w$.])${RegExp.escape(key)}['"]?\\s*[:(=]`, 'g');
     pattern.lastIndex = offset;
     offset = pattern.exec(text)?.index ?? offset;
   }

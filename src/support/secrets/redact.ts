@@ -217,8 +217,6 @@ function listForms({ value, isCommon }: Secret): string[] {
   return [...all].flatMap((form) => form.match(/.{1000}(?=.{1000})|.+/gs)!);
 }
 
-export const quoteForRegExp = (text: string) => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
-
 /**
  * Returns patterns for what the name of a crash leaves of a passphrase, the longest first. A name has `*` for some words, also for
  * the first or the last if other data adjoins it, and may end anywhere.
@@ -230,7 +228,7 @@ function listNameRemnants({ value }: Secret): string[] {
     .flatMap((words) => words.map((_, i) => words.slice(0, i + 1).join(' ')))
     .filter((text) => text.includes(' '))
     .sort((a, b) => b.length - a.length)
-    .map((text) => quoteForRegExp(text) + (text.includes('*') ? '' : String.raw`(?= \(in |\\?"|$)`));
+    .map((text) => RegExp.escape(text) + (text.includes('*') ? '' : String.raw`(?= \(in |\\?"|$)`));
 }
 
 /** Whether `masked` can result from masking `text`, with whichever secrets. */
@@ -263,11 +261,11 @@ export function createMasker(list: readonly Secret[]) {
   const alone = (word: string) =>
     String.raw`${word}(?![\w/-]|\.\w)(?<=(?:^|[^\w/.-]|//|\\[nrt]|\[[\d;]*m| -[a-z])${word})(?<!seeds? ${word})`;
   const asPassword = ({ value, name = 'password' }: Secret) =>
-    String.raw`${quoteForRegExp(value)}(?:(?=@)(?<=[:/]${quoteForRegExp(value)})|(?!\w)(?<=${quoteForRegExp(`${name}=${value}`)}))`;
+    String.raw`${RegExp.escape(value)}(?:(?=@)(?<=[:/]${RegExp.escape(value)})|(?!\w)(?<=${RegExp.escape(`${name}=${value}`)}))`;
   const afterLabel = ({ value }: Secret) =>
-    String.raw`${quoteForRegExp(value)}(?!\w)(?<=(?:[Pp]ass(?:word)?|PASS(?:WORD)?|PWD)["']?[=:] ?["']?${quoteForRegExp(value)})`;
+    String.raw`${RegExp.escape(value)}(?!\w)(?<=(?:[Pp]ass(?:word)?|PASS(?:WORD)?|PWD)["']?[=:] ?["']?${RegExp.escape(value)})`;
   const sources = [
-    ...forms.map((form) => (isWord(form) ? alone(form) : quoteForRegExp(form))),
+    ...forms.map((form) => (isWord(form) ? alone(form) : RegExp.escape(form))),
     ...list.flatMap(listNameRemnants),
     ...list.filter(({ value, isCommon }) => isCommon || COMMON_VALUE.test(value)).map(asPassword),
     ...list.filter(({ isCommon }) => isCommon).map(afterLabel),
@@ -293,7 +291,7 @@ export function createMasker(list: readonly Secret[]) {
     const isCut = /\d|.{12}/.test(token) && distinctive.some((form) => form.startsWith(token));
     return isCut ? MASK : token;
   }
-  const starts = distinctive.flatMap((form) => /^[\w+-]{8}/.exec(form)?.map(quoteForRegExp) ?? []);
+  const starts = distinctive.flatMap((form) => /^[\w+-]{8}/.exec(form)?.map(RegExp.escape) ?? []);
   const prefixes = new RegExp(`(?:${starts.join('|') || '(?!)'})[\\w+/=-]*`, 'g');
 
   const mask = (text: string): string =>

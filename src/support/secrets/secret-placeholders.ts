@@ -9,7 +9,7 @@
  */
 
 import { parseWithExactNumbers, stringifyExactJson } from '../exact-numbers.js';
-import { currentMasker, listSecrets, quoteForRegExp, type Secret, WORD_OR_NUMBER } from './redact.js';
+import { currentMasker, listSecrets, type Secret, WORD_OR_NUMBER } from './redact.js';
 
 export const PLACEHOLDER_START = '<masked ';
 const ESCAPED_START = `${PLACEHOLDER_START}!`;
@@ -201,7 +201,7 @@ export function matchesPlaceholders(recorded: string, text: string): boolean {
   if (!recorded.includes(PLACEHOLDER_START)) return false;
   // The odd parts are the labels, or undefined for an escape.
   const sources = recorded.split(PLACEHOLDER).map((part: string | undefined, i) => {
-    if (i % 2 === 0 || part === undefined) return quoteForRegExp(part ?? PLACEHOLDER_START);
+    if (i % 2 === 0 || part === undefined) return RegExp.escape(part ?? PLACEHOLDER_START);
     // The number of a label depends on the order within one file.
     const labels = [part, part.replace(/ \d+$/, '')];
     const texts = labels.flatMap((label) =>
@@ -209,7 +209,7 @@ export function matchesPlaceholders(recorded: string, text: string): boolean {
         ? listLabeledTexts(listSecrets(), label.slice(CUT_LABEL.length)).flatMap(listBeginnings)
         : listLabeledTexts(listSecrets(), label),
     );
-    return `(?:${texts.map(quoteForRegExp).join('|') || '(?!)'})`;
+    return `(?:${texts.map(RegExp.escape).join('|') || '(?!)'})`;
   });
   return new RegExp(`^${sources.join('')}$`).test(text);
 }

@@ -16,7 +16,7 @@ export interface Repository {
 export function matchRepositoryPaths(repository: Repository, path: string): string[] {
   if (!path.includes('*')) return repository.kindOf(path) ? [path] : [];
   const parts = basename(path).split('*');
-  const pattern = new RegExp(`^${parts.map((part) => part.replace(/\W/g, '\\$&')).join('.*')}$`);
+  const pattern = new RegExp(`^${parts.map(RegExp.escape).join('.*')}$`);
   const names = repository.list(dirname(path)).filter((name) => pattern.test(name));
   return names.sort().map((name) => join(dirname(path), name));
 }

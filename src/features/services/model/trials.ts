@@ -59,6 +59,6 @@ export function findWaiver({ allow = [] }: CompareSettings, subject: string): st
  * stands for any text.
  */
 export function matchesIgnored(pattern: string, name: string): boolean {
-  const parts = pattern.split('*').map((part) => part.replace(/[^\w\s]/g, '\\$&'));
+  const parts = pattern.split('*').map(RegExp.escape);
   return new RegExp(`^${parts.join('.*')}(?:$|\\.)`, 's').test(name);
 }

@@ -225,5 +225,5 @@ function mayWriteCell(text: string, column: string | undefined, { observed }: St
 }
 
 function hasWord(text: string, word: string): boolean {
-  return new RegExp(`(?<!\\w)${word.replace(/[^\w\s]/g, '\\$&')}(?!\\w)`, 'i').test(text);
+  return new RegExp(`(?<!\\w)${RegExp.escape(word)}(?!\\w)`, 'i').test(text);
 }
