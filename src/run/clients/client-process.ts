@@ -1,14 +1,13 @@
 import { isDefiniteError } from '../../history/error-codes.js';
 import type { NewEvent } from '../../history/event.js';
-import { createLazyJson } from '../../history/json/lazy-json.js';
-import { formatErrorCodeWhy, WHY_TIMEOUT } from '../../history/recorded-why.js';
+import { WHY_TIMEOUT } from '../../history/recorded-why.js';
 import type { Body } from '../../hosts/node-api/message.js';
 import type { Timer } from '../../hosts/node-api/program.js';
 import { type ClientContext, stringifyAccounts } from '../../system/clients/operation.js';
+import { createOperationRecorder, formatErrorReplyWhy } from '../../system/clients/operation-events.js';
 import {
   type ClientSession,
   firstTransactionId,
-  invokeEventBody,
   type OperationCompletion,
   type OperationRequest,
   startCoroutine,
@@ -49,6 +48,7 @@ export interface ClientProcessPorts {
 
 /** An operation that has no result after `timeout` ns completes as `info`. */
 export function createClientProcess(client: string, timeout: number, ports: ClientProcessPorts): ClientProcess {
+  const recorder = createOperationRecorder(client, ports);
   let operations = 0;
   let messages = 0;
   /** The incarnation that is ready for operations, or 0 if there is none. */
@@ -77,15 +77,7 @@ export function createClientProcess(client: string, timeout: number, ports: Clie
     }).next();
     const tx = first.done ? undefined : firstTransactionId(first.value, operation);
     const invocation = { do: name, at, ...args, ...(tx === undefined ? {} : { tx }) };
-    const invoke = ports.record({
-      v: 'client',
-      k: 'invoke',
-      node: client,
-      life: incarnation,
-      op,
-      tx,
-      body: invokeEventBody(invocation, request),
-    });
+    const invoke = recorder.invoke(incarnation, op, tx, invocation, request);
     const operationTimeout = request.timeout ?? timeout;
     const timer = ports.schedule(ports.now() + operationTimeout, () => {
       const { requests, lastActivity } = open!;
@@ -116,24 +108,18 @@ export function createClientProcess(client: string, timeout: number, ports: Clie
     const { op, tx, invoke, timer, done, repliers } = open!;
     timer.cancel();
     open = undefined;
-    const row = ports.record({
-      v: 'client',
-      k: kind,
-      node: client,
-      life: incarnation,
-      op,
-      why,
-      body: createLazyJson(result),
-    });
+    const row = recorder.complete(incarnation, op, { kind, result, why });
     // The process may still be working on the operation, so a new incarnation takes over.
     if (kind === 'info') incarnation = 0;
     if (kind === 'info' && why !== CRASH) ports.replace();
     done({ kind, result, invoke, row, tx, timedOut, repliers });
   }
 
-  function markDown(): void {
+  function down(permanent: boolean): void {
+    isPermanentlyDown ||= permanent;
     if (open !== undefined) end('info', {}, CRASH);
     incarnation = 0;
+    if (isPermanentlyDown) runDeferred();
   }
 
   function runDeferred(): void {
@@ -164,7 +150,7 @@ export function createClientProcess(client: string, timeout: number, ports: Clie
       } else {
         lastResult = { message: inReplyTo, body: resultText };
         if (type === 'ok') end('ok', result);
-        else end(isDefiniteError(result.code) ? 'fail' : 'info', {}, errorReason(result));
+        else end(isDefiniteError(result.code) ? 'fail' : 'info', {}, formatErrorReplyWhy(result));
       }
     },
     up(started) {
@@ -172,11 +158,7 @@ export function createClientProcess(client: string, timeout: number, ports: Clie
       isPermanentlyDown = false;
       runDeferred();
     },
-    down(permanent) {
-      isPermanentlyDown ||= permanent;
-      markDown();
-      if (isPermanentlyDown) runDeferred();
-    },
+    down,
     isCurrent: (sender) => sender === incarnation,
     requestSent(msgId, to) {
       if (open === undefined) return;
@@ -190,9 +172,7 @@ export function createClientProcess(client: string, timeout: number, ports: Clie
     },
     crash(permanent) {
       ports.kill();
-      isPermanentlyDown ||= permanent;
-      markDown();
-      if (isPermanentlyDown) runDeferred();
+      down(permanent);
     },
     restart: ports.start,
     // Earlier incarnations were killed, so none of their operations is still running.
@@ -217,8 +197,4 @@ interface OpenOperation {
   repliers: string[];
   /** The time of its last request, or of the `invoke` if it has sent none. */
   lastActivity: number;
-}
-
-function errorReason({ text, code }: Record<string, unknown>): string {
-  return String(text ?? formatErrorCodeWhy(code)).slice(0, 200);
 }

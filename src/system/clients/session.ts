@@ -1,11 +1,11 @@
 import { isDefiniteError } from '../../history/error-codes.js';
 import type { NewEvent } from '../../history/event.js';
-import { createLazyJson, type LazyJson } from '../../history/json/lazy-json.js';
-import { invocationRenameOf, withCheckNames } from '../../history/meaning-results.js';
+import { createLazyJson } from '../../history/json/lazy-json.js';
+import { withCheckNames } from '../../history/meaning-results.js';
 import { RAW_BODY_FIELD } from '../../history/raw-requests.js';
-import { formatErrorCodeWhy, WHY_NO_REPLY, WHY_RAW_REPLY, WHY_TIMEOUT } from '../../history/recorded-why.js';
+import { WHY_NO_REPLY, WHY_RAW_REPLY, WHY_TIMEOUT } from '../../history/recorded-why.js';
 import type { ReferenceEvent } from '../../history/references.js';
-import { readFieldPath, toOwnFields } from '../../history/rename.js';
+import { readFieldPath } from '../../history/rename.js';
 import type { Envelope } from '../../hosts/node-api/envelope.js';
 import type { Body, Message } from '../../hosts/node-api/message.js';
 import type { Timer } from '../../hosts/node-api/program.js';
@@ -20,6 +20,7 @@ import type {
   SessionMemory,
   SingleRequestOperation,
 } from './operation.js';
+import { createOperationRecorder, formatErrorReplyWhy } from './operation-events.js';
 
 export interface SessionPorts {
   now(): number;
@@ -105,6 +106,7 @@ export interface ClientSession {
 
 /** Creates a built-in client. An operation that has not completed after `timeout` ns completes as `info`. */
 export function createSession(client: string, timeout: number, ports: SessionPorts): ClientSession {
+  const recorder = createOperationRecorder(client, ports);
   let incarnation = 1;
   let operations = 0;
   const { nextMsgId = createMsgIdCounter(1) } = ports;
@@ -143,8 +145,7 @@ export function createSession(client: string, timeout: number, ports: SessionPor
       ...fillTxArguments(operation, args, context.tx),
       ...(tx === undefined ? {} : { tx }),
     };
-    const body = invokeEventBody(invocation, request);
-    const invoke = ports.record({ v: 'client', k: 'invoke', node: client, life: incarnation, op, tx, body });
+    const invoke = recorder.invoke(incarnation, op, tx, invocation, request);
     const timer = ports.schedule(ports.now() + (request.timeout ?? timeout), () => {
       // A single request has no further steps, so a late reply simply goes to the current incarnation.
       if ('program' in operation) orphaned.set(running, incarnation);
@@ -187,15 +188,7 @@ export function createSession(client: string, timeout: number, ports: SessionPor
     const { op, tx, invoke, timer, running, done } = open!;
     timer.cancel();
     open = undefined;
-    const row = ports.record({
-      v: 'client',
-      k: kind,
-      node: client,
-      life: incarnation,
-      op,
-      why,
-      body: createLazyJson(result),
-    });
+    const row = recorder.complete(incarnation, op, { kind, result, why });
     if (kind === 'info' && crashes === 0) startNextIncarnation();
     return () => done({ kind, result, invoke, row, tx, timedOut, errorCode, why, reply, repliers: running.repliers });
   }
@@ -373,15 +366,6 @@ function* singleRequestCoroutine(
   return reply!.body.type === 'error' ? undefined : outcome(reply!.body, memory);
 }
 
-/** Returns the body of an invoke event: the invocation and, if the operation is paced, its intended start. */
-export function invokeEventBody(
-  invocation: Record<string, unknown>,
-  { intended, operation }: OperationRequest,
-): LazyJson {
-  const own = toOwnFields(invocation, invocationRenameOf(operation.meaning));
-  return createLazyJson(intended === undefined ? own : { ...own, intended });
-}
-
 /** Returns the first transaction ID in a step's requests. */
 export function firstTransactionId(
   { ask = [] }: CoroutineStep,
@@ -396,5 +380,5 @@ export function firstTransactionId(
 function failureReason(lastReply: Body | undefined, isRaw: boolean): string {
   if (lastReply === undefined) return WHY_NO_REPLY;
   if (lastReply.type !== 'error') return isRaw ? WHY_RAW_REPLY : `unexpected reply of type ${lastReply.type}`;
-  return String(lastReply.text ?? formatErrorCodeWhy(lastReply.code)).slice(0, 200);
+  return formatErrorReplyWhy(lastReply);
 }
