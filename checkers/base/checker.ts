@@ -1,6 +1,5 @@
 import type { History } from '../../src/history/history.js';
 import { UserError } from '../../src/support/user-error.js';
-import type { RecordedOperation } from '../verdict/rules/operations.js';
 import type { MissedHazard } from './hazards.js';
 import type { Obligation } from './obligation.js';
 import type { Coverage, CoverageFacts, UncheckedRule, Verdict, Violation } from './verdict.js';
@@ -56,6 +55,25 @@ export interface Checker {
   findReadRows?(history: History): Set<number>;
   /** Present for a user's rules. Whether one of them asserts on the results of these operations, which came with `status`. */
   assertsOnRefusals?(history: History, operations: readonly number[], status: number): boolean;
+}
+
+/** An operation as the runner or a history has it. */
+export interface RecordedOperation {
+  name: string;
+  arguments: Record<string, unknown>;
+  /** `fail` means that the operation had no effect, and `info` that it may have had one. */
+  kind: 'ok' | 'fail' | 'info';
+  result: Record<string, unknown>;
+  /** The result in the user's words, if the runner has translated `result`. */
+  ownResult?: Record<string, unknown>;
+  /** The code of the error with which it ended, if any. */
+  code?: number | string | undefined;
+  client: string;
+  /** The node or member to which the client sent the request. */
+  at: string;
+  /** In ns. `end` is Infinity if the operation never completed. */
+  start: number;
+  end: number;
 }
 
 /** A checker option: one of the strings in `enum`, or a boolean if `enum` is absent. */

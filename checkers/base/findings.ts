@@ -1,7 +1,6 @@
 import type { EventSourceName } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
 import { truncateText } from '../../src/support/text/format-text.js';
-import { whyOrderIsUncertain } from '../evidence/members/member-order.js';
 import type { Checker, Findings } from './checker.js';
 import { formatFindingId, type NamedRule } from './finding-id.js';
 import type { MissedHazard } from './hazards.js';
@@ -97,11 +96,14 @@ export function extendFindings<State extends object>(findings: FindingsBuilder, 
   return Object.assign({}, findings, state);
 }
 
+/** Explains why these events may not prove a violation of the rule, or returns undefined if they do. */
+export type WitnessDoubt = (rule: string, events: readonly number[]) => string | undefined;
+
 /**
- * Creates a collector for a checker's findings. Violations may be added in any order; `done` sorts them. A violation of one of
- * `orderRules` rests on the order in which a node's cited events happened, so it counts only if that order is certain.
+ * Creates a collector for a checker's findings. Violations may be added in any order; `done` sorts them. A violation that
+ * `findDoubt` objects to is not reported, and leaves its rule unchecked.
  */
-export function createFindings(history: History, orderRules: readonly string[] = []) {
+export function createFindings(history: History, findDoubt?: WitnessDoubt) {
   const violations: Violation[] = [];
   const perRule = new Map<string, number>();
   const unjudged: UncheckedRule[] = [];
@@ -136,7 +138,7 @@ export function createFindings(history: History, orderRules: readonly string[] =
       .filter(({ why }) => why !== '')
       .map(({ why, events, isFailing }) => ({ why: truncateMessage(why), events, ...(isFailing && { isFailing }) }));
     const events = sortedRows(steps.flatMap((one) => one.events));
-    const doubt = orderRules.includes(named.rule) ? whyOrderIsUncertain(history, events) : undefined;
+    const doubt = findDoubt?.(named.rule, events);
     if (doubt !== undefined) {
       perRule.set(id, count - 1);
       return markUnjudged(named.rule, 'ambiguous', doubt);

@@ -11,9 +11,9 @@ import {
 } from '../base/findings.js';
 import { checkLedgerCausality } from '../engines/bank/causality/check.js';
 import { checkStore, isStoreHistory } from '../engines/stores/check.js';
-import { isOpenBank } from '../evidence/bank/calls.js';
+import { isOpenBank } from '../evidence/calls/operation-fields.js';
 import { formatIncarnation } from '../evidence/events/incarnations.js';
-import { isPrintedEvent, memberEvidenceOf } from '../evidence/members/member-order.js';
+import { isPrintedEvent, memberEvidenceOf, requireCertainOrder } from '../evidence/members/member-order.js';
 import { type ApplicationDeliveries, readApplicationDeliveries } from './deliveries.js';
 import { duplicationWaiver, formatSentMessage, reportLateDelivery, sendStep } from './explain.js';
 import { findRequestedSends } from './members.js';
@@ -86,7 +86,7 @@ function checkDeliveries(history: History, areSendsLate: boolean): Findings {
     const unchecked = uncheckedFindings(causalDelivery, unread.reason, unread.why);
     return { ...unchecked, unjudged: unchecked.unjudged.map((rule) => ({ ...rule, ...unread })) };
   }
-  const findings = createFindings(history, ['fifo', 'causal', 'total']);
+  const findings = createFindings(history, requireCertainOrder(history, ['fifo', 'causal', 'total']));
   noteSilentSubscribers(findings, delivery);
   const deliveries = readApplicationDeliveries(history, delivery, findings);
   if (deliveries === undefined) {

@@ -11,7 +11,8 @@ import {
   toExactNumber,
 } from '../../src/support/exact-numbers.js';
 import { type Explanation, nameLikelyCause, step } from '../base/findings.js';
-import { isBalanceMap, isReadOfAll } from '../evidence/bank/calls.js';
+import { isBalanceMap } from '../evidence/bank/calls.js';
+import { isReadOfAll } from '../evidence/calls/operation-fields.js';
 import { clientOperationsOf, ENDED_OK } from '../evidence/calls/operations.js';
 import type { MoneyContext } from './context.js';
 

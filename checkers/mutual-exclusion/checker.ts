@@ -10,7 +10,7 @@ import { rowsOfKind } from '../evidence/events/event-index.js';
 import { formatIncarnation, isAlive, nodeAt, runMilestonesOf } from '../evidence/events/incarnations.js';
 import { whyNoFinalState } from '../evidence/faults/preconditions.js';
 import { actorAt, UNKNOWN_MEMBER } from '../evidence/members/asked-members.js';
-import { warnStillActive } from '../evidence/members/member-order.js';
+import { requireCertainOrder, warnStillActive } from '../evidence/members/member-order.js';
 import { findMissedContention } from './contention.js';
 import { checkLeases } from './leases.js';
 import { describeStarvation, mayHaveEntered, mayNeedNoLock, showsAllCausality, UNKNOWN_SERVER } from './members.js';
@@ -133,7 +133,7 @@ function checkLocks(history: History, spec: MutualExclusionSpec): Findings {
 type State = ReturnType<typeof createState>;
 
 function createState(history: History, spec: MutualExclusionSpec) {
-  const findings = createFindings(history, ['request-enter-leave', 'outside']);
+  const findings = createFindings(history, requireCertainOrder(history, ['request-enter-leave', 'outside']));
   const unreported = findUnreportedSectionEvents(findings, spec);
   const { messages = [], events = [], answers = [] } = spec.guards ?? {};
   const isOrderExact =

@@ -9,7 +9,12 @@ import { nodesNeverReporting } from '../evidence/events/omitted-events.js';
 import { faultImpactOf } from '../evidence/faults/fault-impact.js';
 import { whyNoFinalState } from '../evidence/faults/preconditions.js';
 import { actorAt, UNKNOWN_MEMBER } from '../evidence/members/asked-members.js';
-import { isAdapterEvent, isPrintedEvent, mayBeReordered } from '../evidence/members/member-order.js';
+import {
+  isAdapterEvent,
+  isPrintedEvent,
+  mayBeReordered,
+  requireCertainOrder,
+} from '../evidence/members/member-order.js';
 import {
   durationAfter,
   endOf,
@@ -69,7 +74,7 @@ export function checkLeases(history: History, spec: MutualExclusionSpec): Findin
 type State = ReturnType<typeof createState>;
 
 function createState(history: History, spec: MutualExclusionSpec) {
-  return extendFindings(createFindings(history, ['outside']), {
+  return extendFindings(createFindings(history, requireCertainOrder(history, ['outside'])), {
     spec,
     leases: [] as Lease[],
     /** For each lock: the latest lease of each node. */

@@ -14,7 +14,7 @@ import {
   sessionNodeOf,
 } from '../engines/versions/findings.js';
 import { type SessionAnalysis, sessionAnalysisOf } from '../engines/versions/log.js';
-import { isOpenBank } from '../evidence/bank/calls.js';
+import { isOpenBank } from '../evidence/calls/operation-fields.js';
 import type { SessionStep } from '../evidence/versions/steps.js';
 
 /**

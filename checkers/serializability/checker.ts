@@ -22,7 +22,7 @@ import { reportAnomaly } from '../engines/transactions/report-anomaly.js';
 import type { IsolationResult } from '../engines/transactions/result.js';
 import { noCertificate } from '../engines/transactions/result.js';
 import { checkUnknownOrder } from '../engines/transactions/unknown-order/check.js';
-import { isOpenBank } from '../evidence/bank/calls.js';
+import { isOpenBank } from '../evidence/calls/operation-fields.js';
 import { describeMismatchedReply } from '../evidence/calls/transaction-replies.js';
 import { describeMissedConflict, hasConcurrentConflict } from './conflicts.js';
 import { checkOpenBankIsolation } from './open-bank.js';

@@ -15,16 +15,10 @@ import { isLinearizableBank } from '../engines/bank/linearization/check.js';
 import { hasIndependentNodes, mayHaveOneOrder } from '../engines/bank/one-order.js';
 import { matchAnyPrefix, type PrefixMatch, TOO_MANY_DOUBTS } from '../engines/bank/prefixes.js';
 import { findMovements } from '../engines/bank/subsets.js';
-import {
-  isOpenBank,
-  limitsOf,
-  listReadsOfTransfers,
-  type OpenBank,
-  openBankOf,
-  type ReadCall,
-} from '../evidence/bank/calls.js';
+import { limitsOf, listReadsOfTransfers, type OpenBank, openBankOf, type ReadCall } from '../evidence/bank/calls.js';
 import { callStep, formatCallResult } from '../evidence/bank/format.js';
 import { areStampsConfirmed } from '../evidence/bank/order-evidence.js';
+import { isOpenBank } from '../evidence/calls/operation-fields.js';
 
 const RULE = 'torn-read';
 const SUBSET_STEPS = 1e7;

@@ -1,6 +1,6 @@
 import type { SystemSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
-import { createMemberNamer, findIntendedField } from '../../src/history/member-messages.js';
+import { createMemberNamer } from '../../src/history/member-messages.js';
 import type { Checker, Findings } from '../base/checker.js';
 import { createFindings, uncheckedFindings } from '../base/findings.js';
 import { rowsOfKind } from '../evidence/events/event-index.js';
@@ -8,7 +8,7 @@ import { listTriggerEvents } from '../evidence/faults/fault-impact.js';
 import { hasOccurred } from '../evidence/faults/observed-conditions.js';
 import { type MemberEvent, memberEventsOf } from '../evidence/members/member-events.js';
 import { type MemberEvidence, memberEvidenceOf } from '../evidence/members/member-order.js';
-import { memberViewOf } from '../evidence/members/member-view.js';
+import { describeMisspelledReceiver, describeUnpaired, memberViewOf } from '../evidence/members/member-view.js';
 import { warnUnreadMemberFields } from '../evidence/members/unread-member-fields.js';
 import type { EvidenceDefect } from '../evidence/protocols/missing-events.js';
 import { findBodyProblem, isUnreadableBody } from '../more/protocol/body-schema.js';
@@ -100,22 +100,6 @@ function findUnsurePair(history: History, { events }: MemberEvidence): MemberEve
     for (const name of body!.kind !== 'send' ? [] : to[row] < 0 ? history.header.nodes : [participants[to[row]]])
       if (name !== member && !received.has(`${row} ${name}`)) lossy.add(linkOf(row, name));
   return receipts.find(({ row, member, body }) => body!.id === undefined && lossy.has(linkOf(ref[row], member)));
-}
-
-export function describeUnpaired(send: MemberEvent | undefined): string {
-  return send === undefined
-    ? 'received a message that matches no "send" event. A "recv" needs the "id" of its "send", or "from" and the same "type"'
-    : `received a message before ${send.member} reported it. Report "send" before the message leaves`;
-}
-
-/** A `send` without `to` is a broadcast, so a misspelled `to` would pair it with the wrong receipts. */
-export function describeMisspelledReceiver(
-  fields: Record<string, unknown>,
-  nameOf: (value: unknown) => string | undefined,
-): string | undefined {
-  if (fields.kind !== 'send' || fields.to !== undefined) return undefined;
-  const name = Object.keys(fields).find((one) => findIntendedField(one, ['to']) && nameOf(fields[one]) !== undefined);
-  return name && `it has the field "${name}" instead of "to", so it would count as sent to every member`;
 }
 
 function isBetweenNodes({ messages }: SystemSpec, type: string): boolean {

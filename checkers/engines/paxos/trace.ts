@@ -12,7 +12,7 @@ import {
   type PaxosInstance,
   parseInstances,
 } from '../../evidence/protocols/paxos-fields.js';
-import { readPaxosState } from '../../more/consensus/checker.js';
+import { readPaxosState } from './replay.js';
 import { type BallotState, isChosen, type VoteTally } from './state.js';
 
 export type PaxosTrace = NonNullable<ReturnType<typeof paxosTraceOf>>;

@@ -1,7 +1,6 @@
 import type { Header } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { ownFieldAt, ownNameAt } from '../../../src/history/meaning.js';
-import { traitsOf } from '../../../src/history/traits.js';
 import { addIfAbsent } from '../../../src/support/collections.js';
 import {
   type ExactNumber,
@@ -14,6 +13,7 @@ import {
   toExactNumber,
 } from '../../../src/support/exact-numbers.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
+import { isReadOfAll } from '../calls/operation-fields.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../calls/operations.js';
 import { clientRepliesOf, isDefiniteErrorReply, lastRepliesOf, type ObservedReply } from '../calls/replies.js';
 import { rowsOfKind } from '../events/event-index.js';
@@ -22,11 +22,6 @@ import { finalReadsOf } from '../replicas/final-reads.js';
 import { debitsOf, findBankUnit, type Leg, type LegChange, mergeLegs, totalChangeBy, transferLegs } from './legs.js';
 import { type Stamps, stampsIn } from './stamps.js';
 import { operationNoun } from './transfer-requests.js';
-
-/** Whether the history is of `system: bank`, or of a system file with accounts. Only its replies to clients are known. */
-export function isOpenBank({ spec }: Pick<Header, 'spec'>): boolean {
-  return !traitsOf(spec).prescribesProtocol && spec.totals !== undefined;
-}
 
 interface Call {
   /** The index among the operations of the history. */
@@ -152,11 +147,6 @@ export function updateKindsOf({ totals, changes = {} }: Header['spec']): Readonl
   for (const kind of ['transfer', 'post', 'deposit', 'withdraw'] as const) kinds.set(kind, kind);
   for (const [name, sign] of Object.entries(changes)) kinds.set(name, sign > 0 ? 'deposit' : 'withdraw');
   return kinds.set(totals?.transfer ?? 'transfer', 'transfer');
-}
-
-/** Whether an operation returns all balances. */
-export function isReadOfAll({ totals }: Header['spec'], name: unknown): boolean {
-  return name === 'balances' || name === totals?.read;
 }
 
 /** `own` is the account of a request that names none. */

@@ -1,11 +1,10 @@
 import { formatAccount } from '../../../src/history/account-names.js';
-import { ERROR_CODES } from '../../../src/history/error-codes.js';
 import type { History } from '../../../src/history/history.js';
 import { ownFieldAt } from '../../../src/history/meaning.js';
 import type { ExactNumber } from '../../../src/support/exact-numbers.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
-import { clientOperationsOf, ENDED_FAIL, ENDED_INFO, ENDED_OK } from '../calls/operations.js';
-import { clientRepliesOf, isDefiniteErrorReply, type ObservedReply } from '../calls/replies.js';
+import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../calls/operations.js';
+import { clientRepliesOf, findLateReplies } from '../calls/replies.js';
 
 /** The arguments of a transfer, deposit or withdrawal. */
 export interface TransferTerms {
@@ -101,28 +100,6 @@ function rankClaim(history: History, operation: number): number {
 /** Returns the event at which the client learned that the transfer was definitely not applied, if there is one. */
 export function rejectedAt({ refused, failed, info }: TransferRequest): number | undefined {
   return refused ?? (info === undefined ? failed : undefined);
-}
-
-/**
- * Finds replies that decide an operation although it ended as `info`, usually by a timeout. Such a reply is one of:
- * - a late result (a vote is not a result);
- * - a late definite error, once every request of the operation has got one;
- * - an abort in a system with atomic commit. It applies to the whole transaction, whenever it arrives.
- */
-export function findLateReplies(history: History): ReadonlyMap<number, ObservedReply> {
-  const late = new Map<number, ObservedReply>();
-  const rejected = new Map<number, Set<number>>();
-  for (const reply of clientRepliesOf(history)) {
-    const { isExtra, request, requests, operation, row } = reply;
-    if (clientOperationsOf(history).ending[operation] !== ENDED_INFO) continue;
-    const { code, result } = history.body(row);
-    const isAborted = history.header.spec.atomicCommit !== undefined && code === ERROR_CODES.abort.code;
-    const isEnd = isDefiniteErrorReply(history, reply)
-      ? rejected.getOrInsertComputed(operation, () => new Set()).add(request).size === requests
-      : result !== undefined;
-    if (isAborted || (isEnd && isExtra)) late.getOrInsertComputed(operation, () => reply);
-  }
-  return late;
 }
 
 function recordResult(

@@ -1,8 +1,8 @@
-import { isDefiniteError } from '../../../src/history/error-codes.js';
+import { ERROR_CODES, isDefiniteError } from '../../../src/history/error-codes.js';
 import type { History } from '../../../src/history/history.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { nodeAt } from '../events/incarnations.js';
-import { clientOperationsOf, ENDED_OK } from './operations.js';
+import { clientOperationsOf, ENDED_INFO, ENDED_OK } from './operations.js';
 
 /** A node's reply to one of the requests of a client operation. */
 export interface ObservedReply {
@@ -104,3 +104,25 @@ export const clientResultsOf: (history: History) => readonly ClientResult[] = on
   for (const { operation, row, node } of extra) results.push({ operation, row, node, result: history.body(row) });
   return extra.length === 0 ? results : results.sort((a, b) => a.row - b.row);
 });
+
+/**
+ * Finds replies that decide an operation although it ended as `info`, usually by a timeout. Such a reply is one of:
+ * - a late result (a vote is not a result);
+ * - a late definite error, once every request of the operation has got one;
+ * - an abort in a system with atomic commit. It applies to the whole transaction, whenever it arrives.
+ */
+export function findLateReplies(history: History): ReadonlyMap<number, ObservedReply> {
+  const late = new Map<number, ObservedReply>();
+  const rejected = new Map<number, Set<number>>();
+  for (const reply of clientRepliesOf(history)) {
+    const { isExtra, request, requests, operation, row } = reply;
+    if (clientOperationsOf(history).ending[operation] !== ENDED_INFO) continue;
+    const { code, result } = history.body(row);
+    const isAborted = history.header.spec.atomicCommit !== undefined && code === ERROR_CODES.abort.code;
+    const isEnd = isDefiniteErrorReply(history, reply)
+      ? rejected.getOrInsertComputed(operation, () => new Set()).add(request).size === requests
+      : result !== undefined;
+    if (isAborted || (isEnd && isExtra)) late.getOrInsertComputed(operation, () => reply);
+  }
+  return late;
+}

@@ -1,5 +1,6 @@
 import type { History } from '../../../src/history/history.js';
 import { parseDuration } from '../../../src/support/parse-duration.js';
+import type { WitnessDoubt } from '../../base/findings.js';
 import { runMilestonesOf } from '../events/incarnations.js';
 import type { MemberEvent } from './member-events.js';
 
@@ -55,8 +56,13 @@ export function mayBeReordered(history: History, earlier: number, later: number)
   return history.process[earlier] !== history.process[later] || event.isPrinted || isPrintedEvent(history, earlier);
 }
 
+/** For rules whose violations rest on the order of one node's events. They count only if that order is certain. */
+export function requireCertainOrder(history: History, rules: readonly string[]): WitnessDoubt {
+  return (rule, events) => (rules.includes(rule) ? whyOrderIsUncertain(history, events) : undefined);
+}
+
 /** Explains why one member's events among `rows`, which ascend, may have happened in another order. */
-export function whyOrderIsUncertain(history: History, rows: readonly number[]): string | undefined {
+function whyOrderIsUncertain(history: History, rows: readonly number[]): string | undefined {
   const { process } = history;
   for (const [i, later] of rows.entries()) {
     const earlier = rows.slice(0, i).findLast((row) => process[row] === process[later]);

@@ -1,6 +1,11 @@
 import type { Header } from '../../../src/history/header.js';
 import type { History, Kind, Process } from '../../../src/history/history.js';
-import { createMemberNamer, createMessageMatcher, MEMBER_MESSAGE_KINDS } from '../../../src/history/member-messages.js';
+import {
+  createMemberNamer,
+  createMessageMatcher,
+  findIntendedField,
+  MEMBER_MESSAGE_KINDS,
+} from '../../../src/history/member-messages.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { rowsOfKind } from '../events/event-index.js';
 import { type MemberEvent, memberEventsOf } from './member-events.js';
@@ -237,4 +242,21 @@ function assembleView(builder: ViewBuilder, evidence: Omit<MemberEvidence, 'reco
     bodyStart: (row) => (texts.has(row) ? 0 : base.bodyStart(row)),
     bodyLength: (row) => texts.get(row)?.length ?? base.bodyLength(row),
   };
+}
+
+/** Explains why a receipt is no delivery. `send` is undefined if no send matches it. */
+export function describeUnpaired(send: MemberEvent | undefined): string {
+  return send === undefined
+    ? 'received a message that matches no "send" event. A "recv" needs the "id" of its "send", or "from" and the same "type"'
+    : `received a message before ${send.member} reported it. Report "send" before the message leaves`;
+}
+
+/** A `send` without `to` is a broadcast, so a misspelled `to` would pair it with the wrong receipts. */
+export function describeMisspelledReceiver(
+  fields: Record<string, unknown>,
+  nameOf: (value: unknown) => string | undefined,
+): string | undefined {
+  if (fields.kind !== 'send' || fields.to !== undefined) return undefined;
+  const name = Object.keys(fields).find((one) => findIntendedField(one, ['to']) && nameOf(fields[one]) !== undefined);
+  return name && `it has the field "${name}" instead of "to", so it would count as sent to every member`;
 }

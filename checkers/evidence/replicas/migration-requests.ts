@@ -2,8 +2,8 @@ import { ERROR_CODES } from '../../../src/history/error-codes.js';
 import type { History } from '../../../src/history/history.js';
 import { createFieldScanner } from '../../../src/history/json/field-scanner.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
-import { findLateReplies } from '../bank/transfer-requests.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../calls/operations.js';
+import { findLateReplies } from '../calls/replies.js';
 import { txAt } from '../events/event-index.js';
 
 /** A migration that a client requested under one transaction id. A retried migration may have several results. */

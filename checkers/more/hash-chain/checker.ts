@@ -12,6 +12,7 @@ import {
 import { reportedBlocksOf } from '../../evidence/bank/postings.js';
 import { formatIncarnation } from '../../evidence/events/incarnations.js';
 import { whyNoFinalState } from '../../evidence/faults/preconditions.js';
+import { requireCertainOrder } from '../../evidence/members/member-order.js';
 import { areReplicas } from '../../evidence/replicas/ownership.js';
 
 /**
@@ -61,7 +62,7 @@ function check(history: History, options: Record<string, unknown>): Findings {
   }
   const profile = String(options.profile ?? config.hashProfile ?? spec.hashChain.profile);
   const isKnown = Object.hasOwn(HASH_PROFILES, profile);
-  const findings = createFindings(history, ['link', 'height', 'append-only']);
+  const findings = createFindings(history, requireCertainOrder(history, ['link', 'height', 'append-only']));
   const isOpaque = profile === OPAQUE_PROFILE;
   if (isOpaque && reportedBlocksOf(history).length > 0)
     findings.warn('hashes were not recomputed, because the hash profile is opaque');

@@ -7,6 +7,7 @@ import { createConsumptionCursor } from '../../evidence/events/consumption.js';
 import { localEventMask } from '../../evidence/events/event-index.js';
 import { formatIncarnation } from '../../evidence/events/incarnations.js';
 import { countWipes } from '../../evidence/members/member-events.js';
+import { requireCertainOrder } from '../../evidence/members/member-order.js';
 import {
   checkEarlyReceipts,
   createMemberExemptions,
@@ -100,7 +101,7 @@ type State = ReturnType<typeof createState>;
 function createState(history: History, { ticks, receives = [], restart, broadcast }: LamportClockSpec) {
   return {
     history,
-    findings: createFindings(history, ['program-order', 'receive']),
+    findings: createFindings(history, requireCertainOrder(history, ['program-order', 'receive'])),
     counts: { steps: 0, receives: 0, clocks: 0 },
     incarnations: history.processes.map(createIncarnation),
     continuesBroadcast: createBroadcastTracker(history),

@@ -4,7 +4,7 @@ import { addIfAbsent } from '../../../src/support/collections.js';
 import { type FindingsBuilder, step } from '../../base/findings.js';
 import { rowsOfKind } from '../../evidence/events/event-index.js';
 import { memberEvidenceOf } from '../../evidence/members/member-order.js';
-import { describeMisspelledReceiver, describeUnpaired } from '../../verdict/member-evidence.js';
+import { describeMisspelledReceiver, describeUnpaired } from '../../evidence/members/member-view.js';
 
 /** What differs if the clocks are those of members. */
 

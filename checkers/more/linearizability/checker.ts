@@ -21,7 +21,7 @@ import { partitionRegisterLog } from '../../engines/registers/check.js';
 import { checkMultiRegisterCalls } from '../../engines/registers/multi-register.js';
 import { reportAnomaly } from '../../engines/transactions/report-anomaly.js';
 import { checkUnknownOrder } from '../../engines/transactions/unknown-order/check.js';
-import { isOpenBank } from '../../evidence/bank/calls.js';
+import { isOpenBank } from '../../evidence/calls/operation-fields.js';
 import { describeMismatchedReply } from '../../evidence/calls/transaction-replies.js';
 import { readRecordedObjects } from '../../evidence/workloads/recorded-objects.js';
 

@@ -4,6 +4,7 @@ import { addIfAbsent } from '../../../src/support/collections.js';
 import { type Checker, type Findings, livenessRules, safetyRules } from '../../base/checker.js';
 import { createFindings, type FindingsBuilder, step, unsupportedFindings, withCause } from '../../base/findings.js';
 import { explainLaggingReplica } from '../../diagnosis/lagging-replica.js';
+import { explainUndecided } from '../../diagnosis/undecided-transaction.js';
 import { type AccountAction, accountActionsOf } from '../../evidence/bank/postings.js';
 import { transferRequestsOf } from '../../evidence/bank/transfer-requests.js';
 import { formatIncarnation, isAlive, runMilestonesOf } from '../../evidence/events/incarnations.js';
@@ -15,7 +16,6 @@ import {
   undecidableTransactions,
 } from '../../evidence/protocols/two-phase-commit.js';
 import { finalReadsOf } from '../../evidence/replicas/final-reads.js';
-import { explainUndecided } from '../atomic-commit/coordinator.js';
 
 /**
  * Checks two-phase locking on accounts. A locked account belongs to one transaction until that transaction is decided.

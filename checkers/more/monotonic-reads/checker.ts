@@ -12,7 +12,7 @@ import {
   sessionNodeOf,
 } from '../../engines/versions/findings.js';
 import { lastStepObserving, sessionAnalysisOf } from '../../engines/versions/log.js';
-import { isOpenBank } from '../../evidence/bank/calls.js';
+import { isOpenBank } from '../../evidence/calls/operation-fields.js';
 
 /**
  * Monotonic reads (Terry et al. 1994): once a session has observed a write, all its later reads must contain that

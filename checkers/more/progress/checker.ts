@@ -23,10 +23,10 @@ import {
 import { clientRepliesOf } from '../../evidence/calls/replies.js';
 import { rowsOfKind } from '../../evidence/events/event-index.js';
 import { formatIncarnation, runMilestonesOf } from '../../evidence/events/incarnations.js';
+import { messageContractOf } from '../../evidence/events/message-contract.js';
 import { faultLookupOf } from '../../evidence/faults/fault-lookup.js';
 import { findUntoleratedFault } from '../../evidence/faults/preconditions.js';
 import { finalReadsOf } from '../../evidence/replicas/final-reads.js';
-import { messageContractOf } from '../protocol/body-schema.js';
 import { checkAdapterErrors, checkSilentMembers, findAdapterErrorReplies } from './adapter-errors.js';
 import { type Backlog, findBacklog } from './backlog.js';
 import { checkRecovery } from './unrecovered.js';

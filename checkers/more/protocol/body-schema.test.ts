@@ -1,6 +1,7 @@
 import { historyFromEvents, minimalHeader } from '../../../src/history/io/hand-written.js';
 import { createFindings } from '../../base/findings.js';
-import { findBodyProblem, messageContractOf } from './body-schema.js';
+import { messageContractOf } from '../../evidence/events/message-contract.js';
+import { findBodyProblem } from './body-schema.js';
 import { summarizeExit, truncateNodeText } from './exit-summary.js';
 
 function problemOf(body: object, schema: object): string | undefined {

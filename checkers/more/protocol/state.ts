@@ -3,8 +3,8 @@ import type { History } from '../../../src/history/history.js';
 import { createFindings, extendFindings } from '../../base/findings.js';
 import { rowsOfKind } from '../../evidence/events/event-index.js';
 import { nodeAt } from '../../evidence/events/incarnations.js';
+import { messageContractOf } from '../../evidence/events/message-contract.js';
 import type { EvidenceDefect } from '../../evidence/protocols/missing-events.js';
-import { messageContractOf } from './body-schema.js';
 import { createClientMessageCheck } from './maelstrom-messages.js';
 
 export type ProtocolState = ReturnType<typeof createProtocolState>;

@@ -5,7 +5,7 @@ import { pluralize } from '../../../src/support/text/pluralize.js';
 import { type Checker, type Findings, livenessRules, safetyRules } from '../../base/checker.js';
 import { createFindings, type FindingsBuilder, step, unsupportedFindings } from '../../base/findings.js';
 import { describeFinalWait } from '../../diagnosis/final-wait.js';
-import { isOpenBank, openBankOf, type ReadCall } from '../../evidence/bank/calls.js';
+import { openBankOf, type ReadCall } from '../../evidence/bank/calls.js';
 import { callStep } from '../../evidence/bank/format.js';
 import {
   postingKeyOf,
@@ -14,6 +14,7 @@ import {
   reportedPostingsOf,
 } from '../../evidence/bank/postings.js';
 import { formatTransferRequest, transferRequestsOf } from '../../evidence/bank/transfer-requests.js';
+import { isOpenBank } from '../../evidence/calls/operation-fields.js';
 import { clientOperationsOf, ENDED_OK } from '../../evidence/calls/operations.js';
 import { formatIncarnation, liveNodesOf, nodeAt, runMilestonesOf } from '../../evidence/events/incarnations.js';
 import { faultImpactOf } from '../../evidence/faults/fault-impact.js';

@@ -10,7 +10,12 @@ import { createCountReader } from '../../evidence/events/count-reader.js';
 import { rowsOfKind } from '../../evidence/events/event-index.js';
 import { formatIncarnation, nodeAt } from '../../evidence/events/incarnations.js';
 import { firstUntoleratedCrash, formatUntoleratedCrash } from '../../evidence/faults/preconditions.js';
-import { describeLateSend, isPrintedSend, memberEvidenceOf } from '../../evidence/members/member-order.js';
+import {
+  describeLateSend,
+  isPrintedSend,
+  memberEvidenceOf,
+  requireCertainOrder,
+} from '../../evidence/members/member-order.js';
 
 /**
  * Checks vector clocks (Fidge 1988, Mattern 1989): V(e) < V(f) if and only if e happens before f. A "claim" is a message
@@ -110,7 +115,7 @@ function createState(history: History) {
   const others = new Set(history.participants.filter((name) => !nodes.includes(name)));
   return {
     history,
-    findings: createFindings(history, ['own', 'too-little', 'too-much']),
+    findings: createFindings(history, requireCertainOrder(history, ['own', 'too-little', 'too-much'])),
     counts: { claims: 0, steps: 0, receives: 0 },
     reader: createCountReader(nodes, others),
     fields: createFieldScanner(history, ['vclock']),

@@ -1,5 +1,6 @@
 import { ERROR_CODES, isUnavailableCode } from '../../../src/history/error-codes.js';
 import type { History } from '../../../src/history/history.js';
+import type { RecordedOperation } from '../../base/checker.js';
 import type { UncheckedCode, UnknownReason } from '../../base/verdict.js';
 import { isSentElsewhere } from '../../evidence/availability/node-answers.js';
 import { lastErrorsOf } from '../../evidence/calls/last-errors.js';
@@ -9,7 +10,6 @@ import { faultImpactOf } from '../../evidence/faults/fault-impact.js';
 import { whyNoFinalState } from '../../evidence/faults/preconditions.js';
 import { addressedNodeOf } from '../../evidence/members/asked-members.js';
 import { finalReadsOf } from '../../evidence/replicas/final-reads.js';
-import type { RecordedOperation } from './operations.js';
 
 export type WhyUnchecked = [reason: UnknownReason, why: string, code?: UncheckedCode];
 

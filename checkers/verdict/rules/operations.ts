@@ -2,21 +2,10 @@ import type { History } from '../../../src/history/history.js';
 import { enableBigIntJson } from '../../../src/history/json/exact-json.js';
 import { unwrapResult } from '../../../src/history/references.js';
 import { isJsonContainer } from '../../../src/support/exact-numbers.js';
+import type { RecordedOperation } from '../../base/checker.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../../evidence/calls/operations.js';
 import { lastRepliesOf } from '../../evidence/calls/replies.js';
 import type { RuleOperation } from './types.js';
-
-type Fields = Record<string, unknown>;
-
-/** An operation as the runner or a history has it. Times are in ns. */
-export interface RecordedOperation extends Pick<RuleOperation, 'client' | 'at' | 'start' | 'end' | 'code'> {
-  name: string;
-  arguments: Fields;
-  kind: RuleOperation['outcome'];
-  result: Fields;
-  /** The result in the user's words, if the runner has translated `result`. */
-  ownResult?: Fields;
-}
 
 /** Returns the operations of a history, indexed like `clientOperationsOf`. */
 export function readRecordedOperations(history: History): RecordedOperation[] {

@@ -1,7 +1,7 @@
 import type { History } from '../../../src/history/history.js';
 import { maskQuotedData } from '../../../src/history/output-masking.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
-import type { Checker, Findings } from '../../base/checker.js';
+import type { Checker, Findings, RecordedOperation } from '../../base/checker.js';
 import {
   createFindings,
   type Diagnosis,
@@ -27,7 +27,7 @@ import { describeAssertion, describeBrokenRule, formatRuleValue, formatThrowSite
 import { findUnservedRead, listLastAttempts, readFinalRound, type WhyUnchecked, whyNotAwaited } from './final-round.js';
 import { examinesFinalState, findExaminedOperation, findExaminedReads } from './idle.js';
 import { findRuleEvidence } from './involved-operations.js';
-import { type Realm, type RecordedOperation, readRecordedOperations, toRuleOperation } from './operations.js';
+import { type Realm, readRecordedOperations, toRuleOperation } from './operations.js';
 import { assertsOnRefusal } from './refusals.js';
 import type { RuleOperation } from './types.js';
 import {

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { RecordedOperation } from '../../../checkers/verdict/rules/operations.js';
+import type { RecordedOperation } from '../../../checkers/base/checker.js';
 import type { ReadRound, RoundReader } from './read-in-rounds.js';
 
 export interface Acceptance {

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { RecordedOperation } from '../../../checkers/verdict/rules/operations.js';
+import type { RecordedOperation } from '../../../checkers/base/checker.js';
 import { ERROR_CODES } from '../../history/error-codes.js';
 import type { SystemSpec } from '../../history/header.js';
 import { canonicalJson } from '../../history/json/exact-json.js';

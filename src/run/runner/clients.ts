@@ -1,4 +1,4 @@
-import type { RecordedOperation } from '../../../checkers/verdict/rules/operations.js';
+import type { RecordedOperation } from '../../../checkers/base/checker.js';
 import { harnessOf, userOfArguments } from '../../history/event.js';
 import { createLazyJson } from '../../history/json/lazy-json.js';
 import { sourceOfReference } from '../../history/references.js';

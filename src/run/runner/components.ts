@@ -1,5 +1,5 @@
 import { dirname, resolve } from 'node:path';
-import { messageContractOf } from '../../../checkers/more/protocol/body-schema.js';
+import { messageContractOf } from '../../../checkers/evidence/events/message-contract.js';
 import { harnessOf } from '../../history/event.js';
 import { rolesOf } from '../../history/groups.js';
 import { traitsOf } from '../../history/traits.js';

@@ -3,7 +3,7 @@ import type { Findings } from '../../../base/checker.js';
 import { createFindings, type FindingsBuilder, step } from '../../../base/findings.js';
 import { countWipes } from '../../../evidence/members/member-events.js';
 import { memberEvidenceOf } from '../../../evidence/members/member-order.js';
-import { describeUnpaired } from '../../../verdict/member-evidence.js';
+import { describeUnpaired } from '../../../evidence/members/member-view.js';
 import { findMessageClocksInReceipts } from '../members.js';
 import { type ClockProblem, findClockProblems } from './bounds.js';
 import { findIgnoredClocks } from './ignored-clocks.js';
