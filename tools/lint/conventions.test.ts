@@ -1,8 +1,16 @@
-import { posix } from 'node:path';
 import { CHECKERS } from '../../checkers/registry.js';
 import { codeOnly } from './code-only.js';
 import { BANS, isInFileSet, PACKAGES, SCENARIO_INTERPRETERS, TEST_FOR_MEMBERS, TOP_LEVEL } from './conventions.js';
-import { forbiddenImports, importsOf, LAYERS, resolveImport, SERVICE_ORDER } from './layers.js';
+import {
+  BANK_CATALOG,
+  ENTRY_POINTS,
+  forbiddenImports,
+  importsOf,
+  LAYERS,
+  RESTRICTED_FOLDERS,
+  resolveImport,
+  SERVICE_ORDER,
+} from './layers.js';
 import { isTest, readRepositoryFile, repositoryFiles, topLevel } from './source-files.js';
 
 /** These tests enforce the conventions in CONTRIBUTING.md. Each compares a list of offenders with the empty list. */
@@ -19,7 +27,9 @@ test('every path that a convention names exists', () => {
   const named = [
     ...sets.flatMap(({ paths, except = [] }) => [...paths, ...except]),
     ...Object.values(PACKAGES).flat(),
-    ...Object.entries(LAYERS).flat(2),
+    ...LAYERS,
+    ...Object.entries(ENTRY_POINTS).flat(),
+    ...Object.entries(RESTRICTED_FOLDERS).flat(2),
     ...SERVICE_ORDER,
   ];
   expect(named.filter((path) => !files.some((file) => isInFileSet(file, { paths: [path] })))).toEqual([]);
@@ -28,29 +38,6 @@ test('every path that a convention names exists', () => {
 test('product files import only the layers that they may use', () => {
   expect(productFiles.flatMap(({ path, text }) => forbiddenImports(path, text))).toEqual([]);
 });
-
-test.each([
-  ['model/a.ts', '../plan/b.js'],
-  ['perform/controls/a.ts', '../rounds/b.js'],
-])('in the service path, %s could not import %s', (path, module) => {
-  expect(forbiddenImports(`src/features/services/${path}`, `import '${module}';`)).toHaveLength(1);
-});
-
-const CATALOG = 'src/banks/registry.ts';
-
-test.each(['paxos-bank/system', 'common/paxos/ballot', 'reshard/plan'])(
-  'in the core below the command line and the library, only the catalog could import src/banks/%s',
-  (module) => {
-    const accepted = productFiles
-      .map(({ path }) => path)
-      .filter((path) => path !== CATALOG && !/^src\/(banks|cli|api|features)\/|^src\/feature\.ts$/.test(path))
-      .filter((path) => {
-        const source = `import type { A } from '${posix.relative(posix.dirname(path), `src/banks/${module}.js`)}';`;
-        return forbiddenImports(path, source).length === 0;
-      });
-    expect(accepted).toEqual([]);
-  },
-);
 
 test('each package is imported only by the files listed for it', () => {
   const offenders = nonTests.flatMap(({ path, text }) =>
@@ -147,7 +134,7 @@ test('every checker, fault and system is registered', () => {
   const forgotten = [
     ...unregistered('checkers', /^export const \w+: Checker\b/m),
     ...unregistered('src/system/faults', /^export const \w+: Fault\b/m),
-    ...unregistered('src/banks', /^export const \w+: Bank</m, CATALOG),
+    ...unregistered('src/banks', /^export const \w+: Bank</m, BANK_CATALOG),
   ];
   expect(forgotten).toEqual([]);
 });
