@@ -30,6 +30,14 @@ export interface Checker {
   isCustom?: boolean;
   /** True if the checker validates the events itself. It gets the history as it was recorded, whatever is wrong with it. */
   readsRecordedEvents?: boolean;
+  /** True if it reads operations in the user's own words, and not in the vocabulary of the checks. */
+  readsOwnFields?: boolean;
+  /** True if it groups requests by operation, whatever that means. Operations then keep the user's names. */
+  readsAnyOperation?: boolean;
+  /** True if a crash that lost state is never the cause of its violations. */
+  ignoresLostState?: boolean;
+  /** True if its violations get no general advice on the errors that were returned to clients. */
+  omitsErrorAdvice?: boolean;
   /** True if its pass holds whatever a `raw` request has done. Such a request may still excuse a violation. */
   passesDespiteUnknownEffects?: boolean;
   /** It holds a member to what its earlier incarnations reported, so it cannot check a run in which one was wiped. */
@@ -38,6 +46,8 @@ export interface Checker {
   needsCompleteResults?: boolean;
   /** JSON Schema of the checker's options. Absent if it takes none. */
   options?: { type: 'object'; additionalProperties: false; properties: Readonly<Record<string, CheckerOption>> };
+  /** Present if the evidence in the history decides how the property is checked. `check` uses the first that applies. */
+  methods?: readonly Method[];
   check(history: History, options: Record<string, unknown>, budget?: TimeBudget): Findings;
   /**
    * Present if the checker has its own kind of run, which has no workload. Its obligations replace those of a workload in every
@@ -55,6 +65,24 @@ export interface Checker {
   findReadRows?(history: History): Set<number>;
   /** Present for a user's rules. Whether one of them asserts on the results of these operations, which came with `status`. */
   assertsOnRefusals?(history: History, operations: readonly number[], status: number): boolean;
+}
+
+/** One way to check a property, for the histories that have a certain kind of evidence. */
+export interface Method {
+  /** What the history must have, such as "balances in replies". The table in checkers/README.md quotes it. */
+  evidence: string;
+  /** May assume that no earlier method of the checker applies. */
+  applies(history: History, options: Record<string, unknown>): boolean;
+  check: Checker['check'];
+}
+
+/** Returns a check that uses the first method that applies. `otherwise` explains what the history lacks if none does. */
+export function checkByMethods(methods: readonly Method[], otherwise?: Checker['check']): Checker['check'] {
+  return (history, options, budget) => {
+    const check = methods.find((method) => method.applies(history, options))?.check ?? otherwise;
+    if (check === undefined) throw new Error('a checker without `otherwise` needs a method that always applies');
+    return check(history, options, budget);
+  };
 }
 
 /** An operation as the runner or a history has it. */

@@ -1,7 +1,6 @@
-import type { SystemSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
-import { type Checker, type Findings, safetyRules } from '../base/checker.js';
+import { type Checker, checkByMethods, type Findings, type Method, safetyRules } from '../base/checker.js';
 import { unsupportedFindings } from '../base/findings.js';
 import type { MissedHazard } from '../base/hazards.js';
 import { DECLINED, operationEffectsOf } from '../evidence/calls/operation-effects.js';
@@ -13,6 +12,40 @@ import { checkReadTotals } from './read-total.js';
 import { checkUnsettledBalances } from './unsettled.js';
 import { checkVersionedBank } from './versions.js';
 import { checkWriteSetBank } from './write-sets.js';
+
+const METHODS: readonly Method[] = [
+  {
+    evidence: "balances in a ledger's replies",
+    applies: ({ header }) => isOpenBank(header),
+    check: checkOpenBankMoney,
+  },
+  {
+    evidence: "reads of all accounts, as in Jepsen's bank test",
+    applies: ({ header: { spec } }) => spec.totals !== undefined,
+    check: withCounters(['transfers', 'balances', 'accounts'], (bank) => checkReadTotals(bank)),
+  },
+  {
+    evidence: 'balances alone in the replies of replicas',
+    applies: ({ header: { spec } }) => spec.observation === 'balance-only',
+    check: withCounters(['transfers', 'balances', 'refusals'], checkBalanceOnlyBank),
+  },
+  {
+    evidence: 'balances with the writes that they reflect',
+    applies: ({ header: { spec } }) => spec.observation === 'set' && spec.writeSets !== undefined,
+    check: withCounters(['transfers', 'balances', 'refusals', 'totals', 'overdrawn'], checkWriteSetBank),
+  },
+  {
+    evidence: 'balances with versions, and the debits and credits of each node',
+    applies: ({ header: { spec } }) =>
+      spec.observation !== 'set' && (spec.transit !== undefined || spec.postings !== undefined),
+    check: withCounters(['transfers', 'balances', 'debits', 'credits'], checkVersionedBank),
+  },
+  {
+    evidence: 'balances with versions',
+    applies: ({ header: { spec } }) => spec.observation !== 'set',
+    check: withCounters(['transfers', 'balances', 'refusals', 'totals'], checkVersionedBank),
+  },
+];
 
 /** Checks that no money is created or lost. The method depends on how the system stores and reports its balances. */
 export const moneyConservation: Checker = {
@@ -50,41 +83,24 @@ export const moneyConservation: Checker = {
       },
     },
   },
-  check,
+  methods: METHODS,
+  check: checkByMethods(METHODS, explainMissingBalances),
 };
 
-/** How to check each kind of bank, and which counters to report. The first entry that applies is used. */
-const STRATEGIES: readonly [
-  counters: string[],
-  check: (bank: MoneyContext, isStrict: boolean) => void,
-  appliesTo: (spec: SystemSpec) => boolean,
-][] = [
-  [['transfers', 'balances', 'accounts'], (bank) => checkReadTotals(bank), ({ totals }) => totals !== undefined],
-  [['transfers', 'balances', 'refusals'], checkBalanceOnlyBank, ({ observation }) => observation === 'balance-only'],
-  [
-    ['transfers', 'balances', 'refusals', 'totals', 'overdrawn'],
-    checkWriteSetBank,
-    ({ observation }) => observation === 'set',
-  ],
-  [
-    ['transfers', 'balances', 'debits', 'credits'],
-    checkVersionedBank,
-    ({ transit, postings }) => transit !== undefined || postings !== undefined,
-  ],
-  [['transfers', 'balances', 'refusals', 'totals'], checkVersionedBank, () => true],
-];
+/** Adds what the methods for a prescribed protocol share: the counters to report, and the check of a run that did not settle. */
+function withCounters(counters: string[], checkBank: (bank: MoneyContext, isStrict: boolean) => void): Method['check'] {
+  return (history, { strict }) => {
+    const bank = createMoneyContext(history, counters);
+    checkBank(bank, strict === true);
+    checkUnsettledBalances(bank);
+    bank.miss(findMissedShortage(history));
+    return bank.done(bank.counts);
+  };
+}
 
-function check(history: History, { strict }: Record<string, unknown>): Findings {
-  const { spec } = history.header;
-  if (isOpenBank(history.header)) return checkOpenBankMoney(history);
-  if (spec.observation === 'set' && spec.writeSets === undefined && spec.totals === undefined)
-    return unsupportedFindings(moneyConservation, `the spec of ${spec.name} does not describe how it records balances`);
-  const [counters, checkBank] = STRATEGIES.find(([, , appliesTo]) => appliesTo(spec))!;
-  const bank = createMoneyContext(history, counters);
-  checkBank(bank, strict === true);
-  checkUnsettledBalances(bank);
-  bank.miss(findMissedShortage(history));
-  return bank.done(bank.counts);
+function explainMissingBalances({ header }: History): Findings {
+  const why = `the spec of ${header.spec.name} does not describe how it records balances`;
+  return unsupportedFindings(moneyConservation, why);
 }
 
 /**

@@ -1,21 +1,32 @@
-import type { History } from '../../src/history/history.js';
-import { traitsOf } from '../../src/history/traits.js';
-import { type Checker, type Findings, safetyRules } from '../base/checker.js';
-import { step } from '../base/findings.js';
+import { type Checker, checkByMethods, type Method, safetyRules } from '../base/checker.js';
 import { checkBankFreshness } from '../engines/bank/freshness.js';
 import { checkStore, isStoreHistory } from '../engines/stores/check.js';
-import { followSessions } from '../engines/versions/check.js';
-import {
-  createSessionFindings,
-  describeSessionWrite,
-  formatSessionRequest,
-  formatSessionResult,
-  sessionClientOf,
-  sessionNodeOf,
-} from '../engines/versions/findings.js';
-import { type SessionAnalysis, sessionAnalysisOf } from '../engines/versions/log.js';
 import { isOpenBank } from '../evidence/calls/operation-fields.js';
-import type { SessionStep } from '../evidence/versions/steps.js';
+import { checkOwnWrites } from './own-writes.js';
+
+const METHODS: readonly Method[] = [
+  {
+    evidence: 'reads and writes of a store',
+    applies: isStoreHistory,
+    check: (history) => checkStore(history, readYourWrites),
+  },
+  {
+    evidence: "balances in a ledger's replies",
+    applies: ({ header }) => isOpenBank(header),
+    check: (history) =>
+      checkBankFreshness(history, {
+        scope: 'session',
+        after: ['applied'],
+        rules: { read: 'stale-read', refused: 'stale-refusal' },
+        counter: 'pairs',
+      }),
+  },
+  {
+    evidence: 'versions, write sets or balances in the replies of any other system',
+    applies: () => true,
+    check: (history) => checkOwnWrites(history, Object.keys(readYourWrites.rules)),
+  },
+];
 
 /**
  * Read your writes (Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", 1994): a read must
@@ -30,82 +41,6 @@ export const readYourWrites: Checker = {
   }),
   needs: { pairs: 'a client that reads after it has written' },
   evidence: 'results list the writes that they reflect in `seen`',
-  check,
+  methods: METHODS,
+  check: checkByMethods(METHODS),
 };
-
-function check(history: History): Findings {
-  if (isStoreHistory(history)) return checkStore(history, readYourWrites);
-  if (isOpenBank(history.header)) {
-    const rules = { read: 'stale-read', refused: 'stale-refusal' };
-    return checkBankFreshness(history, { scope: 'session', after: ['applied'], rules, counter: 'pairs' });
-  }
-  const log = sessionAnalysisOf(history);
-  const { end } = log.operations;
-  const findings = createSessionFindings(log);
-  const ruleOf = ({ outcome }: SessionStep) => (outcome === 'refused' ? 'stale-refusal' : 'stale-read');
-  const replyStep = (read: SessionStep) =>
-    step(
-      read.outcome === 'refused'
-        ? `${sessionNodeOf(log, read)} refuses ${formatSessionRequest(log, read)}`
-        : `${sessionNodeOf(log, read)} returns ${formatSessionResult(log, read)}`,
-      end[read.operation],
-    );
-
-  const coverage = followSessions(log, 'own', 'reads', (read, missing) => {
-    findings.reportMissing(ruleOf(read), read, missing, () => {
-      const { name, node, client, row } = describeSessionWrite(log, missing, read);
-      // A write set proves only what the reply lists. The balance itself may well include the write.
-      const lack =
-        log.model === 'set'
-          ? `The write set in the reply lacks ${log.streams[missing.stream]}:${missing.seq},`
-          : 'That state is missing';
-      return [
-        `${formatRead(log, read)}. ${lack} ${client || 'the client'}'s own ${name}${node === '' ? '' : `, which ${node} had acknowledged`}.`,
-        step(`${node} acknowledges ${client}'s ${name}`, row),
-        replyStep(read),
-      ];
-    });
-  });
-  // With balances only, the missing write may be unidentifiable although the balance provably lacks one.
-  for (const read of log.steps) {
-    if (!read.lacksOwnWrites || read.state !== 'unclear') continue;
-    const wrote = ({ session, operation, writes }: SessionStep) =>
-      session === read.session && operation < read.operation && writes.length > 0;
-    const last = log.steps.findLast(wrote);
-    if (last === undefined) continue;
-    findings.report(ruleOf(read), () => {
-      const client = sessionClientOf(log, read);
-      const problem = hasBalance(log, read)
-        ? `That is not the balance after all of ${client}'s own writes`
-        : `${client}'s own earlier writes leave enough money for it`;
-      return [
-        `${formatRead(log, read)}. ${problem}.`,
-        step(`${client} completes its latest write, ${formatSessionRequest(log, last)}`, end[last.operation]),
-        replyStep(read),
-      ];
-    });
-  }
-  const initial: unknown[] = Object.values(history.header.accounts);
-  const showsWrites = (read: SessionStep) =>
-    read.matchesOwnWrites && !initial.includes(log.operations.result(read.operation).balance);
-  // A user's system or an assignment output has no way to list its writes, so the right balance must suffice.
-  const matching =
-    traitsOf(history.header.spec).hasOwnOperations || (history.header.tool === 'output' && log.steps.some(showsWrites))
-      ? log.steps.filter(({ state, matchesOwnWrites }) => state === 'unclear' && matchesOwnWrites)
-      : [];
-  findings.markUnclear(Object.keys(readYourWrites.rules), coverage.unclear - matching.length);
-  return findings.done(coverage);
-}
-
-function hasBalance({ operations }: SessionAnalysis, { operation }: SessionStep): boolean {
-  return operations.result(operation).balance !== undefined;
-}
-
-function formatRead(log: SessionAnalysis, read: SessionStep): string {
-  const client = sessionClientOf(log, read);
-  const node = sessionNodeOf(log, read);
-  const balance = formatSessionResult(log, read);
-  if (read.outcome === 'read') return `${client} read ${balance} at ${node}`;
-  const refused = `${node} refused ${client}'s ${formatSessionRequest(log, read)}`;
-  return hasBalance(log, read) ? `${refused} based on ${balance}` : refused;
-}

@@ -44,6 +44,12 @@ interface Replay {
   counts: Record<'commands' | 'receipts' | 'snapshots' | 'crossing', number>;
 }
 
+/** Whether the clients' operations are a sequential script of snapshot commands. */
+export function isSnapshotScript(history: History): boolean {
+  const { snapshots } = history.header.spec;
+  return snapshots !== undefined && commandsOf(history, snapshots).length > 0;
+}
+
 /**
  * Checks a sequential script of commands using only their results. Replays each command on a model, and checks that its
  * result is possible. Returns undefined if the history is not such a script. O(commands + messages + nodes^2 x

@@ -16,7 +16,7 @@ import { looksLikeRules, mergeExportedRules, parseRules, toRuleId } from './rule
 import { createRulesChecker } from './rules/rules-checker.js';
 
 /** A checker written by a user. Unlike a built-in checker, it may omit the `steps` and `vantage` of a violation. */
-export interface CustomChecker extends Omit<Checker, 'check' | 'options'> {
+export interface CustomChecker extends Omit<Checker, 'check' | 'methods' | 'options'> {
   check(history: History, options: Record<string, unknown>, budget?: TimeBudget): CustomFindings;
 }
 

@@ -39,11 +39,10 @@ export function runChecker(
     ),
   );
   const { counts, warnings = [], unjudged = [], facts, certificate, missedHazard } = findings;
-  // Lost state is no reason for a malformed message.
-  const attributed =
-    checker.name === 'protocol' ? findings.violations : attributeToUntoleratedCrash(history, findings.violations);
-  // The comparison knows which replies a finding rests on, and gives its own advice.
-  const violations = ['protocol', 'compare'].includes(checker.name)
+  const attributed = checker.ignoresLostState
+    ? findings.violations
+    : attributeToUntoleratedCrash(history, findings.violations);
+  const violations = checker.omitsErrorAdvice
     ? attributed
     : adviseOnReportedErrors(withCheckFields(history), attributed);
   const base = { checker: checker.name, options, violations, coverage: { counts, warnings, unjudged, ...facts } };
@@ -65,12 +64,9 @@ export function runChecker(
   };
 }
 
-/** These group requests by operation, whatever it means. */
-const CHECKS_OF_ANY_OPERATION = ['progress', 'stats'];
-
-function chooseView({ name, isCustom, readsRecordedEvents }: Checker, history: History): History {
-  if (isCustom || readsRecordedEvents || name === 'compare') return withOwnFields(history);
-  return CHECKS_OF_ANY_OPERATION.includes(name) ? withCheckFields(history) : inCheckWords(history);
+function chooseView(checker: Checker, history: History): History {
+  if (checker.isCustom || checker.readsRecordedEvents || checker.readsOwnFields) return withOwnFields(history);
+  return checker.readsAnyOperation ? withCheckFields(history) : inCheckWords(history);
 }
 
 interface Undecided {

@@ -1,7 +1,7 @@
 import { findingIdOf } from '../../checkers/base/finding-id.js';
 import type { Verdict, Violation, ViolationStep } from '../../checkers/base/verdict.js';
 import { violationsInReportOrder } from '../../checkers/base/violation-order.js';
-import { formatRuledOutLevels } from '../../checkers/serializability/checker.js';
+import { formatRuledOutLevels } from '../../checkers/serializability/transactions.js';
 
 /** A violation with the number that `--violation` takes. */
 export interface NumberedViolation {

@@ -1,5 +1,5 @@
 import type { History } from '../../../src/history/history.js';
-import { type Checker, type Findings, safetyRules } from '../../base/checker.js';
+import { type Checker, checkByMethods, type Findings, type Method, safetyRules } from '../../base/checker.js';
 import { step } from '../../base/findings.js';
 import { checkBankFreshness } from '../../engines/bank/freshness.js';
 import { checkStore, isStoreHistory } from '../../engines/stores/check.js';
@@ -14,6 +14,30 @@ import {
 import { lastStepObserving, sessionAnalysisOf } from '../../engines/versions/log.js';
 import { isOpenBank } from '../../evidence/calls/operation-fields.js';
 
+const METHODS: readonly Method[] = [
+  {
+    evidence: 'reads and writes of a store',
+    applies: isStoreHistory,
+    check: (history) => checkStore(history, monotonicReads),
+  },
+  {
+    evidence: "balances in a ledger's replies",
+    applies: ({ header }) => isOpenBank(header),
+    check: (history) =>
+      checkBankFreshness(history, {
+        scope: 'session',
+        after: ['read'],
+        rules: { read: 'went-back' },
+        counter: 'pairs',
+      }),
+  },
+  {
+    evidence: 'versions, write sets or balances in the replies of any other system',
+    applies: () => true,
+    check: checkObservedWrites,
+  },
+];
+
 /**
  * Monotonic reads (Terry et al. 1994): once a session has observed a write, all its later reads must contain that
  * write. A write's result counts as an observation of the state that it was applied to. Whether that state contains
@@ -25,15 +49,12 @@ export const monotonicReads: Checker = {
   rules: safetyRules({ 'went-back': 'a read contains every write that an earlier read in the same session contained' }),
   needs: { pairs: 'a client that reads twice' },
   evidence: 'results list the writes that they reflect in `seen`',
-  check,
+  methods: METHODS,
+  check: checkByMethods(METHODS),
 };
 
-function check(history: History): Findings {
-  if (isStoreHistory(history)) return checkStore(history, monotonicReads);
-  if (isOpenBank(history.header)) {
-    const rules = { read: 'went-back' };
-    return checkBankFreshness(history, { scope: 'session', after: ['read'], rules, counter: 'pairs' });
-  }
+/** Follows each session, and compares the writes that it has observed with those that each later read reflects. */
+function checkObservedWrites(history: History): Findings {
   const log = sessionAnalysisOf(history);
   const { end } = log.operations;
   const findings = createSessionFindings(log);

@@ -1,7 +1,25 @@
-import { type Checker, safetyRules } from '../../base/checker.js';
+import { type Checker, checkByMethods, type Method, safetyRules } from '../../base/checker.js';
 import { checkLedgerCausality, isLedgerOfBalances } from '../../engines/bank/causality/check.js';
 import { checkStore, isStoreHistory } from '../../engines/stores/check.js';
 import { checkSessionWriteOrder, ELSEWHERE_RULE, ORDER_RULE } from '../../engines/versions/write-order.js';
+
+const METHODS: readonly Method[] = [
+  {
+    evidence: 'reads and writes of a store',
+    applies: isStoreHistory,
+    check: (history) => checkStore(history, monotonicWrites),
+  },
+  {
+    evidence: "balances alone in a ledger's replies",
+    applies: isLedgerOfBalances,
+    check: (history) => checkLedgerCausality(history, 'monotonic-writes'),
+  },
+  {
+    evidence: 'versions, write sets or balances in the replies of any other system',
+    applies: () => true,
+    check: (history) => checkSessionWriteOrder(history, 'own'),
+  },
+];
 
 /**
  * Monotonic writes (Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", 1994): if one write
@@ -18,9 +36,6 @@ export const monotonicWrites: Checker = {
   }),
   needs: { pairs: 'a client that writes twice' },
   evidence: 'results list the writes that they reflect in `seen`',
-  check(history) {
-    if (isStoreHistory(history)) return checkStore(history, monotonicWrites);
-    if (isLedgerOfBalances(history)) return checkLedgerCausality(history, 'monotonic-writes');
-    return checkSessionWriteOrder(history, 'own');
-  },
+  methods: METHODS,
+  check: checkByMethods(METHODS),
 };

@@ -37,6 +37,7 @@ import { checkRecovery } from './unrecovered.js';
  */
 export const progress: Checker = {
   name: 'progress',
+  readsAnyOperation: true,
   says: 'operations get replies, and the system settles after all faults heal',
   rules: livenessRules({
     unanswered: 'an operation that overlaps no fault gets a reply before its timeout',

@@ -51,6 +51,9 @@ export const protocol: Checker = {
   needs: { publications: 'a message or local event from a node' },
   evidence: "the schemas in the system's spec are valid",
   readsRecordedEvents: true,
+  // Lost state is no reason for a malformed message.
+  ignoresLostState: true,
+  omitsErrorAdvice: true,
   check: (history) => scanOf(history).findings,
 };
 

@@ -15,6 +15,7 @@ import { faultLookupOf } from '../../evidence/faults/fault-lookup.js';
 /** Jepsen's `stats` checker. Without it, a node that rejects every write would be trivially consistent. */
 export const stats: Checker = {
   name: 'stats',
+  readsAnyOperation: true,
   says: 'every kind of operation succeeds at least once',
   rules: livenessRules({ 'never-succeeded': 'every kind of operation that clients complete succeeds at least once' }),
   needs: { operations: 'a client operation' },

@@ -49,6 +49,9 @@ import {
 
 export const compare: Checker = {
   name: 'compare',
+  readsOwnFields: true,
+  // The comparison knows which replies a finding rests on, and gives its own advice.
+  omitsErrorAdvice: true,
   says: 'after concurrent requests or a fault, a service has the state that the same requests give one at a time',
   rules: safetyRules({
     'no-serial-order': 'two concurrent requests leave the state of a serial run with those that were acknowledged',
