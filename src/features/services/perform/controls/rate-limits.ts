@@ -4,7 +4,8 @@ import { isAcknowledged } from '../../compare/serial-runs.js';
 import { isRaceTrial } from '../../model/trials.js';
 import { runBackToBack } from '../trial/reference-trials.js';
 import type { TrialTask } from '../trial/task.js';
-import { findSerialRuns, hasTimeout, markRefusalsInBody, type Round, UnsteadyError } from './round.js';
+import { markRefusalsInBody } from './hidden-refusals.js';
+import { findSerialRuns, hasTimeout, type Round, UnsteadyError } from './round.js';
 
 /**
  * Distinguishes a conflict from a rate limit. A correct service may refuse one of two concurrent requests, as an optimistic lock does.

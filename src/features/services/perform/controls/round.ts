@@ -1,36 +1,35 @@
-import { findReportedError } from '../../../../history/error-table.js';
-import type { KnownNoise, StoreChange, TrialEvent, TrialRequest, TrialTest } from '../../../../history/trial-events.js';
+/**
+ * A round is one attempt at a scenario: first its serial runs, and then its trials. This file holds what the round has learned so far.
+ *
+ * After each run, the stores are read. That read is an observation, and becomes one event of the history. An observation of a test,
+ * which is a named race or fault, is compared with the others. Those others are the references, and show what the service does normally.
+ *
+ * For example, a round that races `book` against itself records:
+ *
+ *   the caller performs    and calls                                  observation              the round then knows
+ *   book                   observeTrial(round, run, 'settled')        bookings + {seat: 3}     what one request does
+ *   book, once more        observeTrial(round, run, 'settled')        bookings + {seat: 3}     that serial runs repeat
+ *   book, then book        observeTrial(round, run, 'settled')        bookings + {seat: 3}     that the second is refused
+ *   both at once           observeTrial(round, run, 'settled', test)  two rows for seat 3      nothing new: a test is no reference
+ *
+ * No reference has two such rows, so the checker reports the last observation. It learns that from the history alone. The round repeats
+ * its analysis of the references in `serial`, so that the caller can decide what to run next.
+ *
+ * Had the second run booked seat 5, the caller would add controls: extra runs that explain why equal serial runs differ. Harmless
+ * variation, such as a random choice or an ID counter, is noise, and goes to `addNoise`. Otherwise one of the errors below ends the
+ * round. The next one begins without references, perhaps with fresh members, which are started anew for each trial.
+ */
+
+import type { KnownNoise, StoreChange, TrialEvent, TrialTest } from '../../../../history/trial-events.js';
 import type { OperationStep } from '../../../../scenario/scenario.js';
-import { findAnomaly, isFailingAnomaly } from '../../compare/compare-trial.js';
-import { isAcknowledged, studySerialRuns, type Unsteadiness } from '../../compare/serial-runs.js';
+import { studySerialRuns, type Unsteadiness } from '../../compare/serial-runs.js';
 import { flattenChanges, flattenReply, pathOfCell } from '../../compare/state/rows.js';
 import { subtractStates } from '../../compare/state/states.js';
 import type { TrialTask } from '../trial/task.js';
 import type { LoneTrace, SerialRequest } from '../trial/trial-plans.js';
 import type { PerformedTrial, TrialMode, TrialRunner } from '../trial/trial-runner.js';
+import { markRedirectRefusals, markRefusalsInBody } from './hidden-refusals.js';
 import { followTallies } from './tallies.js';
-
-/**
- * The state of a round, and how its observations are recorded. A round is all serial runs and trials of one attempt at a scenario. If
- * it proves unusable, as when two equal serial runs leave different data, a new round begins with nothing known.
- *
- * An observation is one read of the state after a trial, and becomes one event of the history. A transfer that met a crash may have
- * several: one when the service has settled, and later ones that show whether it has repaired the balance.
- *
- * A test is a named race or fault, such as "crash after COMMIT". An observation that belongs to no test is a reference: it shows what
- * the service does normally, and the observations of tests are compared with it. The functions at the end look up serial runs.
- *
- * The caller calls `beginRound` once. It then performs each serial run or trial itself, and passes the result to `observeTrial`, which
- * adds the `changes` to the stores. A serial run of `book` gives this reference, with some fields left out:
- *
- *   {number: 7, series: 1, stage: 'settled', requests: [{id: 1, operation: 'book', outcome: 'acknowledged', reply: {seat: 3}}],
- *    changes: [{kind: 'table', name: 'bookings', added: [{seat: 3}], removed: []}]}
- *
- * `number` counts the trials and serial runs, and `series` is the round's number. Equal requests have the same `id`.
- *
- * A control is an extra run that explains why equal serial runs differ. Noise is the harmless variation that controls have found, such as a
- * random choice or an ID counter. Fresh members are processes of the service that are started anew for each trial.
- */
 
 /** The requests of a serial run, such as `[book, cancel]`. The empty order is the idle run. */
 export type Order = readonly OperationStep[];
@@ -106,10 +105,8 @@ export function beginRound(runner: TrialRunner, number: number): Round {
   };
   // What the members' own timers change is known from an earlier round or scenario, and is still true. So it is
   // recorded as an idle run of this round, which saves watching the members again.
-  if (crossTrial.timers !== undefined && !usesFreshMembers) {
-    const { changes } = crossTrial.timers;
-    record(round, { number: ++crossTrial.trialCount, series: number, since: 0, requests: [], stage: 'idle', changes });
-  }
+  if (crossTrial.timers !== undefined && !usesFreshMembers)
+    record(round, { ...numberEmptyRun(round), stage: 'idle', changes: crossTrial.timers.changes });
   if (hasEntries(crossTrial.noise)) recordNoise(round);
   return round;
 }
@@ -137,14 +134,19 @@ function hasEntries(noise: Partial<KnownNoise>): boolean {
 }
 
 function recordNoise(round: Round): void {
-  const { crossTrial } = round.runner;
-  const noRun = { number: ++crossTrial.trialCount, series: round.number, since: 0, requests: [], changes: [] };
-  record(round, { ...noRun, stage: 'controlled', noise: structuredClone(crossTrial.noise) });
+  const noise = structuredClone(round.runner.crossTrial.noise);
+  record(round, { ...numberEmptyRun(round), changes: [], stage: 'controlled', noise });
+}
+
+/** The checker reads only observations, so what is known without a run is recorded as a run without requests. */
+function numberEmptyRun({ runner, number }: Round) {
+  return { number: ++runner.crossTrial.trialCount, series: number, since: 0, requests: [] };
 }
 
 /**
  * Reads the state after a trial, and records it in the history. `stage` says when it is read, such as `settled` or `late`, or names
- * a special kind of run, such as `slowed`. Without `test`, the observation becomes a reference.
+ * a special kind of run, such as `slowed`. Without `test`, the observation becomes a reference. A trial may be observed several times,
+ * as when later reads show whether the service has repaired a balance after a crash.
  */
 export function* observeTrial(
   round: Round,
@@ -153,12 +155,15 @@ export function* observeTrial(
   test?: TrialTest,
 ): TrialTask<TrialEvent> {
   const observed = yield* readTrialState(round, trial, stage);
-  const answered = markRefusalsInBody(round, trial.requests);
-  const requests = test ? markRedirectRefusals(round, { ...observed, requests: answered }) : answered;
-  const { given } = round.runner.ports.context.results!;
-  const isSingleReference = test === undefined && requests.length === 1;
-  const givenColumns = isSingleReference ? findGivenColumns(given, observed.changes) : [];
-  return record(round, { ...observed, requests, test, ...(givenColumns.length > 0 && { givenColumns }) });
+  const observation: TrialEvent = { ...observed, requests: markRefusalsInBody(round, trial.requests), test };
+  if (test !== undefined) {
+    // The references define which redirects are usual, so only a test can have another.
+    observation.requests = markRedirectRefusals(round, { ...observed, requests: observation.requests });
+  } else if (observation.requests.length === 1) {
+    const givenColumns = findGivenColumns(round.runner.ports.context.results!.given, observed.changes);
+    if (givenColumns.length > 0) observation.givenColumns = givenColumns;
+  }
+  return record(round, observation);
 }
 
 /** Reads the state after a trial, without recording it. The trial's end becomes the time of this read. */
@@ -175,7 +180,8 @@ export function* readTrialState(
     changes,
     clock: [trial.clock![0], runner.readClock()],
   };
-  if (stage !== 'late' && stage !== 'resent') followTallies(runner.crossTrial, serial, observation);
+  const isFurtherRead = stage === 'late' || stage === 'resent';
+  if (!isFurtherRead) followTallies(runner.crossTrial, serial, observation);
   return observation;
 }
 
@@ -197,59 +203,24 @@ function studyReferences({ ports: { run } }: TrialRunner, references: readonly T
   return studySerialRuns(references, { ...run.header, scenario: run.scenario.source });
 }
 
-export function markRefusalsInBody(round: Round, requests: readonly TrialRequest[]): TrialRequest[] {
-  return requests.map((request) => (isRefusalInBody(round, request) ? { ...request, outcome: 'refused' } : request));
-}
-
-/**
- * GraphQL and JSON-RPC refuse with status 200 and an error in the body. That counts as a refusal only if the request gets no such
- * error when it runs alone, because otherwise the error may be a mere warning. A request that `follows` another never runs alone.
- */
-function isRefusalInBody({ serial }: Round, request: TrialRequest): boolean {
-  const hasError = ({ reply }: TrialRequest) => findReportedError(reply) !== undefined;
-  const [alone] = serial.find([request]);
-  const isUnusual = request.follows || (alone !== undefined && !hasError(alone.requests[0]));
-  return isAcknowledged(request) && hasError(request) && isUnusual;
-}
-
-/** A redirect that may report a failure remains an acknowledgment if the state agrees with that. */
-function markRedirectRefusals(round: Round, observation: TrialEvent): TrialRequest[] {
-  const { serial } = round;
-  const isRefusal = (request: TrialRequest) =>
-    isOtherRedirect(round, request, observation) &&
-    isFailingAnomaly(findAnomaly([{ ...observation, stage: 'settled' }], serial));
-  return observation.requests.map((request) => (isRefusal(request) ? { ...request, outcome: 'refused' } : request));
-}
-
-/**
- * A form reports a failure by a redirect too, as to `/invalid-link`. So a redirect acknowledges a request only if its reply, which includes
- * its `Location`, is one that the request gets in a serial run.
- */
-function isOtherRedirect({ serial, references }: Round, request: TrialRequest, trial: TrialEvent): boolean {
-  const { status } = Object(request.reply);
-  if (!isAcknowledged(request) || !(status >= 300 && status < 400)) return false;
-  const isUsualIn = (run: TrialEvent) =>
-    run.requests.some(
-      (one) => (one.overtakes ?? one).id === request.id && serial.replies.areEqual(request, trial, one, run),
-    );
-  return !references.some(isUsualIn);
-}
-
 /**
  * Returns the columns in which a request has stored a value that the setup requests (`given`) sent or received, such as a user's ID.
  * The checker takes such a value to have one owner, so two requests must not both succeed in writing it.
  */
 function findGivenColumns(given: unknown, changes: readonly StoreChange[]): string[] {
-  // Flattening turns a value into cells, one for each field. A flag or a short value may be equal by chance, so it is left out.
-  const distinctive = flattenReply('given', given).cells.filter(
-    ({ value }) => typeof value !== 'boolean' && `${value}`.length > 2,
-  );
-  const givenValues = new Set(distinctive.map(({ value }) => `${value}`));
+  // Flattening turns a value into cells, one for each field.
+  const givenValues = flattenReply('given', given).cells.map(({ value }) => value);
+  const distinctive = new Set(givenValues.filter(isDistinctive).map(String));
   const addedRows = flattenChanges(changes).filter(({ sign }) => sign > 0);
-  const columns = addedRows.flatMap((row) =>
-    row.cells.flatMap((cell) => (givenValues.has(`${cell.value}`) ? pathOfCell(row, cell) : [])),
-  );
-  return [...new Set(columns)];
+  const columns = new Set<string>();
+  for (const row of addedRows)
+    for (const cell of row.cells) if (distinctive.has(String(cell.value))) columns.add(pathOfCell(row, cell));
+  return [...columns];
+}
+
+/** A flag or a short value may be equal to another by chance. */
+function isDistinctive(value: unknown): boolean {
+  return typeof value !== 'boolean' && String(value).length > 2;
 }
 
 export function hasTimeout({ requests }: PerformedTrial): boolean {
