@@ -7,7 +7,7 @@ import { PROPERTY_FOLDERS } from '../../support/checkers/named-properties.js';
 
 /** Each row links to a checker, a scenario that passes it and one that fails it. */
 function readRows(page: string): string[][] {
-  const rows = readRepositoryFile(page).match(/^\|.*\]\(.*/gm) ?? [];
+  const rows = readRepositoryFile(page).match(/^\|.*\.yaml\).*/gm) ?? [];
   return rows.map((row) => [...row.matchAll(/\[(.*?)\]\(/g)].map(([, name]) => name));
 }
 
