@@ -1,4 +1,3 @@
-import type { Header } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { ownFieldAt, ownNameAt } from '../../../src/history/meaning.js';
 import { addIfAbsent } from '../../../src/support/collections.js';
@@ -8,9 +7,7 @@ import {
   isFiniteExact,
   isNegative,
   isPositive,
-  negateExact,
   subtractExact,
-  toExactNumber,
 } from '../../../src/support/exact-numbers.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { isReadOfAll } from '../calls/operation-fields.js';
@@ -19,9 +16,10 @@ import { clientRepliesOf, isDefiniteErrorReply, lastRepliesOf, type ObservedRepl
 import { rowsOfKind } from '../events/event-index.js';
 import { askedMembersOf } from '../members/asked-members.js';
 import { finalReadsOf } from '../replicas/final-reads.js';
-import { debitsOf, findBankUnit, type Leg, type LegChange, mergeLegs, totalChangeBy, transferLegs } from './legs.js';
+import { debitsOf, findBankUnit, type Leg, totalChangeBy } from './legs.js';
 import { type Stamps, stampsIn } from './stamps.js';
 import { operationNoun } from './transfer-requests.js';
+import { type BankUpdate, parseUpdate, type UpdateKind, updateKindsOf } from './updates.js';
 
 interface Call {
   /** The index among the operations of the history. */
@@ -44,16 +42,13 @@ export interface OwnFields {
 }
 
 /** Any update: the checks treat a post, a deposit and a withdrawal as transfers with other legs. */
-export interface TransferCall extends Call {
+export interface TransferCall extends Call, BankUpdate {
   /** `failed`: definitely without effect. `in-doubt`: it may take effect at any later time, or never. */
   is: 'applied' | 'refused' | 'failed' | 'in-doubt';
   tx: string;
-  kind: 'transfer' | 'post' | 'deposit' | 'withdraw';
+  kind: UpdateKind;
   /** What reports call the operation. */
   name: string;
-  legs: readonly Leg[];
-  /** The legs as the client listed them. Several may have the same account. */
-  requested: readonly LegChange[];
   /** The event at which the client stopped waiting, or -1. */
   timeout: number;
   /** The bank's `unit`. */
@@ -141,38 +136,6 @@ export function isUnbalanced(call: TransferCall): boolean {
   return call.kind === 'post' && totalChangeBy(call) !== 0;
 }
 
-/** Returns the kind of update that each operation is, by its name in the checks' vocabulary. */
-export function updateKindsOf({ totals, changes = {} }: Header['spec']): ReadonlyMap<unknown, TransferCall['kind']> {
-  const kinds = new Map<unknown, TransferCall['kind']>([['send', 'transfer']]);
-  for (const kind of ['transfer', 'post', 'deposit', 'withdraw'] as const) kinds.set(kind, kind);
-  for (const [name, sign] of Object.entries(changes)) kinds.set(name, sign > 0 ? 'deposit' : 'withdraw');
-  return kinds.set(totals?.transfer ?? 'transfer', 'transfer');
-}
-
-/** `own` is the account of a request that names none. */
-function parseLegs(
-  kind: TransferCall['kind'],
-  args: Record<string, unknown>,
-  own: string,
-): Pick<TransferCall, 'legs' | 'requested'> {
-  const amount = toExactNumber(args.amount);
-  if (kind === 'transfer') {
-    const from = String(args.from ?? own);
-    const to = String(args.to);
-    const legs = transferLegs(from, to, amount);
-    return {
-      legs,
-      requested: from === to ? [negateExact(amount), amount].map((change) => ({ account: from, change })) : legs,
-    };
-  }
-  const listed: Record<string, unknown>[] = Array.isArray(args.legs) ? args.legs : [];
-  const requested =
-    kind === 'post'
-      ? listed.map((leg) => ({ account: String(leg?.account), change: toExactNumber(leg?.change) }))
-      : [{ account: String(args.account ?? own), change: kind === 'deposit' ? amount : negateExact(amount) }];
-  return { legs: mergeLegs(requested), requested };
-}
-
 /** Returns the accounts whose versions place an update: those that it writes, or for a refusal those that it reads. */
 export function stampedAccountsOf(legs: readonly Leg[], isRefused = false): string[] {
   return legs
@@ -207,7 +170,7 @@ function collectCalls(history: History, accounts: ReadonlyMap<string, number>) {
     const kind = kinds.get(args.do);
     const isFull = isReadOfAll(spec, args.do);
     if (kind !== undefined) {
-      const { legs, requested } = parseLegs(kind, args, own);
+      const { legs, requested } = parseUpdate(kind, args, own);
       const tx = String(args.tx ?? `at event ${invoke}`);
       const known = ending === ENDED_FAIL ? { is: 'failed' as const, end, result } : outcomeIn(result, end);
       const outcome = known ?? resolveDoubt(operation);

@@ -8,7 +8,7 @@ import { parseExactJson } from '../../../src/history/json/exact-json.js';
 import { meaningOf } from '../../../src/history/meaning.js';
 import { withOwnFields } from '../../../src/history/meaning-view.js';
 import type { Checker } from '../../base/checker.js';
-import { updateKindsOf } from '../../evidence/bank/calls.js';
+import { updateKindsOf } from '../../evidence/bank/updates.js';
 import { operationClassesOf } from '../../evidence/calls/operation-classes.js';
 import { isOpenBank, operationsReadBy } from '../../evidence/calls/operation-fields.js';
 import { clientOperationsOf, ENDED_OK } from '../../evidence/calls/operations.js';

@@ -12,7 +12,7 @@ import { quoteReply } from '../../diagnosis/error-rows.js';
 import { findRecurringLosses, listIgnoredByMembers } from '../../evidence/availability/lost-requests.js';
 import { isLeaderKnown, requestsByKindOf, requestsByNodeOf } from '../../evidence/availability/node-answers.js';
 import { MIN_ATTEMPTS, MIN_FAILURES_IN_A_ROW, MIN_RECOVERY_ATTEMPTS } from '../../evidence/availability/thresholds.js';
-import { updateKindsOf } from '../../evidence/bank/calls.js';
+import { updateKindsOf } from '../../evidence/bank/updates.js';
 import { classifyReply, isException } from '../../evidence/calls/classify-reply.js';
 import { operationClassesOf } from '../../evidence/calls/operation-classes.js';
 import { isOpenBank, operationsReadBy } from '../../evidence/calls/operation-fields.js';
