@@ -5,6 +5,7 @@ import type { ExactNumber } from '../../../src/support/exact-numbers.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../calls/operations.js';
 import { clientRepliesOf, findLateReplies } from '../calls/replies.js';
+import { inferredNameOf, inferUpdate } from './updates.js';
 
 /** The arguments of a transfer, deposit or withdrawal. */
 export interface TransferTerms {
@@ -118,35 +119,18 @@ function recordResult(
   request.write ??= write;
 }
 
-/**
- * Parses an invocation's arguments. Returns undefined if it moves no money. The source account defaults to the node in
- * `at`.
- */
+/** Returns an invocation's update as terms, which have the nearest doubles. Returns undefined if it moves no money. */
 export function parseTransferTerms(history: History, args: Record<string, unknown>): TransferTerms | undefined {
-  const { do: name, at, tx, amount, change, from, to, account } = args;
-  if (amount === undefined && change === undefined) return undefined;
-  const { accounts, spec } = history.header;
-  const operation = typeof name === 'string' ? name : 'change';
-  const absoluteAmount = amount === undefined ? Math.abs(Number(change)) : Number(amount);
-  const id = typeof tx === 'string' ? tx : '';
-  if (to !== undefined)
-    return {
-      operation,
-      tx: id,
-      amount: absoluteAmount,
-      account: String(from ?? at),
-      to: String(to),
-      change: -absoluteAmount,
-    };
-  const sign = Object.hasOwn(spec.changes ?? {}, operation) ? spec.changes![operation] : undefined;
-  const names = Object.keys(accounts);
+  const update = inferUpdate(history.header, args);
+  if (update === undefined) return undefined;
+  const { amount, requested, hasDirection } = update;
   return {
-    operation,
-    tx: id,
-    amount: absoluteAmount,
-    account: typeof account === 'string' ? account : names.length === 1 ? names[0] : '',
-    to: '',
-    change: typeof change === 'number' ? change : sign === undefined ? undefined : sign * absoluteAmount,
+    operation: inferredNameOf(args),
+    tx: typeof args.tx === 'string' ? args.tx : '',
+    amount: Number(amount),
+    account: requested[0].account,
+    to: requested.at(1)?.account ?? '',
+    change: hasDirection ? Number(requested[0].change) : undefined,
   };
 }
 

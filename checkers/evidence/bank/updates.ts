@@ -10,7 +10,7 @@
  */
 
 import type { Header } from '../../../src/history/header.js';
-import { type ExactNumber, negateExact, toExactNumber } from '../../../src/support/exact-numbers.js';
+import { absExact, type ExactNumber, negateExact, toExactNumber } from '../../../src/support/exact-numbers.js';
 import { type Leg, type LegChange, mergeLegs, transferLegs } from './legs.js';
 
 type Arguments = Record<string, unknown>;
@@ -49,4 +49,42 @@ function createTransfer(source: unknown, destination: unknown, amount: ExactNumb
   const legs = transferLegs(from, to, amount);
   if (from !== to) return { legs, requested: legs };
   return { legs, requested: [negateExact(amount), amount].map((change) => ({ account: from, change })) };
+}
+
+export interface InferredUpdate extends Pick<BankUpdate, 'requested'> {
+  amount: ExactNumber;
+  /** False if neither the request nor `changes` in the spec says whether it adds or removes the amount. The change is then 0. */
+  hasDirection: boolean;
+}
+
+/**
+ * Returns undefined if the request moves no money. A transfer's source defaults to the node in `at`. The account of any other
+ * update defaults to the bank's only one, or else to ''.
+ */
+export function inferUpdate({ accounts, spec }: Header, args: Arguments): InferredUpdate | undefined {
+  if (args.amount === undefined && args.change === undefined) return undefined;
+  const amount = args.amount === undefined ? absExact(toExactNumber(args.change)) : toExactNumber(args.amount);
+  if (args.to !== undefined) {
+    const { requested } = createTransfer(args.from ?? args.at, args.to, amount);
+    // An empty destination names no account.
+    return { amount, requested: args.to === '' ? [requested[0]] : requested, hasDirection: true };
+  }
+  const account = typeof args.account === 'string' ? args.account : onlyAccountOf(accounts);
+  const change = typeof args.change === 'number' ? args.change : applyDeclaredSign(spec, inferredNameOf(args), amount);
+  return { amount, requested: [{ account, change: change ?? 0 }], hasDirection: change !== undefined };
+}
+
+/** An update without a name is called a change. */
+export function inferredNameOf(args: Arguments): string {
+  return typeof args.do === 'string' ? args.do : 'change';
+}
+
+function onlyAccountOf(accounts: Header['accounts']): string {
+  const names = Object.keys(accounts);
+  return names.length === 1 ? names[0] : '';
+}
+
+function applyDeclaredSign({ changes }: Header['spec'], name: string, amount: ExactNumber): ExactNumber | undefined {
+  if (changes === undefined || !Object.hasOwn(changes, name)) return undefined;
+  return changes[name] > 0 ? amount : negateExact(amount);
 }
