@@ -1,8 +1,9 @@
 import type { History } from '../../src/history/history.js';
 import { createSupersededReadTest } from '../../src/history/superseded-reads.js';
 import { sum } from '../../src/support/numbers.js';
+import type { LegChange } from '../evidence/bank/legs.js';
 import { observedBalancesOf } from '../evidence/bank/observed-balances.js';
-import { parseTransferTerms } from '../evidence/bank/transfer-requests.js';
+import { inferUpdate } from '../evidence/bank/updates.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../evidence/calls/operations.js';
 import { rowsOfKind } from '../evidence/events/event-index.js';
 import { whyNoFinalState } from '../evidence/faults/preconditions.js';
@@ -167,17 +168,18 @@ function readOperations(history: History): BankOperation[] {
   const isSuperseded = createSupersededReadTest(history);
   const hasOwnAccounts = history.header.spec.transit !== undefined;
   return Array.from(operations.invoke, (begin, i): BankOperation => {
-    const { at, account, tx } = operations.args(i);
-    const terms = parseTransferTerms(history, operations.args(i));
+    const args = operations.args(i);
+    const { at, account, tx } = args;
+    const [own, credit]: readonly (LegChange | undefined)[] = inferUpdate(history.header, args)?.requested ?? [];
     const response = operations.result(i);
     const ending = operations.ending[i];
     const outcome = response.result === 'refused' || response.result === 'read' ? response.result : 'applied';
     return {
       node: typeof at === 'string' ? at : '',
-      account: terms?.account || (typeof account === 'string' ? account : hasOwnAccounts ? String(at) : only),
-      to: terms?.to ?? '',
+      account: own?.account || (typeof account === 'string' ? account : hasOwnAccounts ? String(at) : only),
+      to: credit?.account ?? '',
       tx: typeof tx === 'string' ? tx : `at event ${begin}`,
-      change: terms?.change ?? 0,
+      change: Number(own?.change ?? 0),
       begin,
       row: ending === ENDED_OK || ending === ENDED_FAIL ? operations.end[i] : Number.POSITIVE_INFINITY,
       result: ending === ENDED_OK ? outcome : ending === ENDED_FAIL ? 'failed' : '',
