@@ -1,17 +1,15 @@
 import type { History } from '../../../src/history/history.js';
 import {
-  absExact,
   addExact,
   type ExactNumber,
   isExactNumber,
   isNegative,
-  negateExact,
   subtractExact,
   sumExact,
-  toExactNumber,
 } from '../../../src/support/exact-numbers.js';
 import { firstAbove } from '../../../src/support/numbers.js';
-import { parseTransferTerms } from '../../evidence/bank/transfer-requests.js';
+import type { LegChange } from '../../evidence/bank/legs.js';
+import { inferUpdate } from '../../evidence/bank/updates.js';
 import { clientOperationsOf, ENDED_FAIL } from '../../evidence/calls/operations.js';
 import type { ResultDecoder, SessionReadState } from '../../evidence/versions/steps.js';
 import { packWriteId } from '../../evidence/versions/write-set.js';
@@ -134,18 +132,9 @@ function indexWritesByAccount(history: History, streams: string[]): Map<string, 
 }
 
 /** Returns the accounts that an operation changes and the signed amounts. 0 means that the amount is unknown. */
-function changesIn(history: History, args: Fields): { account: string; change: ExactNumber }[] {
-  const terms = parseTransferTerms(history, args);
-  if (terms === undefined || args.change === 0) return [];
-  const { account, to, amount, change } = terms;
-  // The terms have the nearest doubles.
-  const size = absExact(toExactNumber(args.amount ?? args.change));
-  const toExact = (term = 0): ExactNumber => {
-    if (term === 0 || Math.abs(term) !== Number(size)) return term || 0;
-    return term < 0 ? negateExact(size) : size;
-  };
-  const changes = [{ account, change: toExact(change) }];
-  return to === '' ? changes : [...changes, { account: to, change: toExact(amount) }];
+function changesIn({ header }: History, args: Fields): LegChange[] {
+  const update = args.change === 0 ? undefined : inferUpdate(header, args);
+  return update?.requested.map(({ account, change }) => ({ account, change: change || 0 })) ?? [];
 }
 
 /**
