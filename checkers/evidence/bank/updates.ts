@@ -10,7 +10,13 @@
  */
 
 import type { Header } from '../../../src/history/header.js';
-import { absExact, type ExactNumber, negateExact, toExactNumber } from '../../../src/support/exact-numbers.js';
+import {
+  absExact,
+  type ExactNumber,
+  isExactNumber,
+  negateExact,
+  toExactNumber,
+} from '../../../src/support/exact-numbers.js';
 import { type Leg, type LegChange, mergeLegs, transferLegs } from './legs.js';
 
 type Arguments = Record<string, unknown>;
@@ -87,4 +93,10 @@ function onlyAccountOf(accounts: Header['accounts']): string {
 function applyDeclaredSign({ changes }: Header['spec'], name: string, amount: ExactNumber): ExactNumber | undefined {
   if (changes === undefined || !Object.hasOwn(changes, name)) return undefined;
   return changes[name] > 0 ? amount : negateExact(amount);
+}
+
+/** Returns the legs of a request that names both its accounts and has a numeric amount, and otherwise undefined. */
+export function parseExplicitTransfer({ from, to, amount }: Arguments): readonly Leg[] | undefined {
+  if (from === undefined || to === undefined || !isExactNumber(amount)) return undefined;
+  return createTransfer(from, to, amount).legs;
 }

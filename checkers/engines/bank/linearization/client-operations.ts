@@ -1,6 +1,6 @@
 import type { History } from '../../../../src/history/history.js';
 import { type ExactNumber, isExactNumber } from '../../../../src/support/exact-numbers.js';
-import { transferLegs } from '../../../evidence/bank/legs.js';
+import { parseExplicitTransfer } from '../../../evidence/bank/updates.js';
 import { type ClientOperations, clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../../../evidence/calls/operations.js';
 import type { BankOp, BankTask } from './model.js';
 
@@ -47,26 +47,27 @@ export function collectBankTasks(history: History): FlushedTask[] {
 /** Converts a client operation. Returns undefined if it is irrelevant to the bank model. */
 function opOf(operations: ClientOperations, operation: number, accounts: object | undefined): BankOp | undefined {
   const ending = operations.ending[operation];
-  const { from, to, amount, account } = operations.args(operation);
+  const args = operations.args(operation);
   if (ending === ENDED_FAIL) return undefined;
   const response = operations.result(operation);
   const isAccount = (name: string) => accounts === undefined || Object.hasOwn(accounts, name);
-  if (from !== undefined && to !== undefined && isExactNumber(amount)) {
-    const source = String(from);
-    const destination = String(to);
-    if (!isAccount(source) || !isAccount(destination)) return undefined;
+  const legs = parseExplicitTransfer(args);
+  if (legs !== undefined) {
+    if (!legs.every(({ account }) => isAccount(account))) return undefined;
     const isApplied =
       ending !== ENDED_OK || response.result === 'applied' || response.from !== undefined || accounts === undefined;
     const result = isApplied ? 'applied' : response.result === 'refused' ? 'refused' : 'unknown';
     return {
       is: 'transfer',
-      legs: transferLegs(source, destination, amount),
+      legs,
       result,
       ...(response.mayFail === true && { mayFail: true }),
     };
   }
   if (ending !== ENDED_OK) return undefined;
-  const balances = Object.entries(response.balances ?? { [String(response.account ?? account)]: response.balance });
+  const balances = Object.entries(
+    response.balances ?? { [String(response.account ?? args.account)]: response.balance },
+  );
   const known = balances.filter((one): one is [string, ExactNumber] => isAccount(one[0]) && isExactNumber(one[1]));
   return known.length === 0 ? undefined : { is: 'read', balances: known };
 }
