@@ -1,3 +1,9 @@
+/**
+ * What a correct bank does for each command of a snapshot script. A receipt is always the next message of its channel, so the
+ * replay stops at any other. The reader of assignment outputs cannot use this model: to match later lines with their commands,
+ * it must follow whatever the output claims, even the receipt of a message that nobody sent.
+ */
+
 import { sum } from '../../src/support/numbers.js';
 
 /** A model of a bank with FIFO channels, driven by a script's commands. */
