@@ -16,7 +16,7 @@ import {
   type SnapshotPart,
   snapshotNamedAt,
 } from './analysis.js';
-import { addUp } from './shown-snapshots.js';
+import { addUp } from './shown-amounts.js';
 
 /** Reads a history's snapshots and the transfers between its nodes in one pass, without checking any rule. */
 export function readSnapshots(history: History, spec: SnapshotSpec, transit: TransitSpec): SnapshotAnalysis {
