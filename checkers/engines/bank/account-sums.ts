@@ -1,3 +1,23 @@
+/**
+ * The bank engine reasons from the replies of an open bank. Unlike a register's value, a balance does not identify a write. But
+ * transfers commute, so it is the initial balance plus the changes of some set of them. Each check says which transfers that set
+ * must have and which it may have, and asks whether any such set gives the balance. With a = 10 at first:
+ *
+ *     a → b: 4   |--|                 acknowledged before the read
+ *     b → a: 1          |-------|     concurrent with it
+ *     read a              |--|        6 or 7 is current, 10 or 11 is stale, and no set gives 8
+ *
+ * This file answers that for one account, from the sums of its credits and debits. The other files ask for more:
+ *
+ *     subsets.ts                          one set that gives several balances
+ *     final-state.ts, freshness.ts        a set with the transfers that a final read or a session requires
+ *     prefixes.ts                         a set that is a prefix of an order which respects real time
+ *     causality/                          a set for each read, so that together they respect causal order
+ *     linearization/                      one order of all calls, which respects real time
+ *     serial-order.ts, session-order.ts   one order at the weaker levels, which long-fork.ts can refute
+ *     likely-anomaly.ts                   the mistake that would explain a wrong balance
+ */
+
 import { declaredLevelOf } from '../../../src/history/bank-consistency.js';
 import type { History } from '../../../src/history/history.js';
 import {

@@ -1,3 +1,18 @@
+/**
+ * The order engine searches for a linearization of any sequential model (model.ts). That is an order of the operations which
+ * respects real time, and in which the model gives every result. The search keeps choosing an operation that may come next, and
+ * backtracks when the model rejects it. For a register that starts at 0:
+ *
+ *     write 1 |-----------|
+ *     read 1    |--|             The read of 1 needs the write before it. The read of 0 began after the read of 1 had ended,
+ *     read 0          |--|       so it follows both, and the model rejects it. No other order is left: a violation.
+ *
+ * A history is split into partitions that can be decided alone, such as its keys (partition.ts). A partition brings its own
+ * search, which is the general one (search/search.ts) unless another engine has a faster one. The searches take turns
+ * (take-turns.ts), so that one hard key does not hide a violation in another. An order that is found is replayed on the plain
+ * model (witness.ts), and a failure of the general search is reduced to a few operations (minimize.ts).
+ */
+
 import type { LinearizationCertificate } from '../../../src/history/certificate.js';
 import type { TimeBudget } from '../../base/checker.js';
 import type { FindingsBuilder } from '../../base/findings.js';

@@ -1,3 +1,17 @@
+/**
+ * The queues engine decides whether a FIFO queue is linearizable. If no value is enqueued twice, that needs no search. Each dequeue
+ * belongs to one enqueue, and the two make up the value's stay in the queue (stays.ts). Every violation is then one of a few
+ * patterns among the stays (distinct-values.ts), such as overtaking:
+ *
+ *     enqueue 1 |--|                          1 entered before 2, and left after it: a violation.
+ *     enqueue 2      |--|                     If the enqueues overlapped, or the dequeues did, the history would be valid.
+ *     dequeue 2           |--|
+ *     dequeue 1                |--|
+ *
+ * If no pattern occurs, witness.ts builds the order. This file makes one partition of each queue for the order engine, whose general
+ * search decides the queues with repeated values.
+ */
+
 import type { History } from '../../../src/history/history.js';
 import { OBJECT_OP, type ObjectLog } from '../../../src/history/object-log.js';
 import { tokenText } from '../../../src/history/transactions/tokens.js';

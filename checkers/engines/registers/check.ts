@@ -1,3 +1,18 @@
+/**
+ * The registers engine decides whether a register, a lock or a key of a map is linearizable. It is faster than the general search,
+ * because a write replaces the whole state. An order is thus a sequence of blocks: a write, and the calls that depend on its value.
+ * Calls whose value nobody observes need not be tried in every order.
+ *
+ *     write 1 |--|                     Both writes ended before the reads began, so the block of the later write has both reads.
+ *     write 2 |----|                   They return different values, so neither order of the two blocks works.
+ *     read 1         |--|              Without the read of 2, the order would be write 2, write 1, read 1.
+ *     read 2              |--|
+ *
+ * This file makes one partition of each register for the order engine. search.ts lists the stages that decide it, from the cheapest
+ * on. A long log of distinct values first gets a test that needs no search (zones.ts). multi-register.ts is for operations on
+ * several registers.
+ */
+
 import type { History } from '../../../src/history/history.js';
 import type { ObjectLog } from '../../../src/history/object-log.js';
 import type { Diagnosis } from '../../base/findings.js';

@@ -1,7 +1,14 @@
 /**
- * Checks the session guarantees and causal consistency of a store, from what its clients saw. One analysis serves all five:
- * log.ts holds the operations, links.ts finds the write of each read, causal-graph.ts orders them, stale-reads.ts finds the
- * reads that miss a write, and anomalies.ts decides which guarantees forbid that.
+ * The stores engine checks the session guarantees and causal consistency of a store, from what its clients saw. A value identifies
+ * its write. So an operation causally follows the earlier ones of its session, and the writes that it read. A read is stale if
+ * it follows a newer write of its key than the one that it returned:
+ *
+ *     c1: write x = 1, write y = 1       The last read follows the write of x, by way of y, but returns the initial value.
+ *     c2: read y = 1, read x = 0         That violates causal order, and monotonic writes if both reads went to one node.
+ *
+ * One analysis serves all five guarantees. In evidence/stores, log.ts holds the operations and links.ts finds the write of each
+ * read. Here, causal-graph.ts orders them, stale-reads.ts finds the stale reads, and anomalies.ts decides which guarantees forbid
+ * each. If values repeat, resolve.ts tries the writes that a read may have returned.
  *
  * Only causal-order reports a value that nobody wrote. The session guarantees take it for the initial value, and are
  * unknown if only a failed operation wrote it.

@@ -1,5 +1,15 @@
 /**
- * The isolation levels and their exact definitions. Sources: Adya, "Weak Consistency: A Generalized Theory and
+ * The transactions engine checks isolation levels. Each read and write orders two transactions, which gives a graph of
+ * dependencies. A level holds if the graph has none of the cycles that it forbids. With x and y initially 0:
+ *
+ *     a: r x 0, w y 1     a missed b's write, so a -rw-> b
+ *     b: r y 0, w x 1     b missed a's write, so b -rw-> a
+ *
+ * No serial order has each before the other. Snapshot isolation allows this cycle, a write skew, because it has two rw edges in
+ * a row. Most edges depend on the order of each key's versions. If the log shows it, known-order/check.ts builds the graph.
+ * Otherwise unknown-order/check.ts must infer it or search for it.
+ *
+ * Here are the levels' exact definitions. Sources: Adya, "Weak Consistency: A Generalized Theory and
  * Optimistic Implementations for Distributed Transactions", PhD thesis, MIT 1999 (G0, G1, G-single, PL-levels); Cerone
  * and Gotsman, "Analysing Snapshot Isolation", PODC 2016; Biswas and Enea, "On the Complexity of Checking Transactional
  * Consistency", OOPSLA 2019; Bailis et al., "Scalable Atomic Visibility with RAMP Transactions", SIGMOD 2014; Daudjee

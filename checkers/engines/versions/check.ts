@@ -1,3 +1,17 @@
+/**
+ * The versions engine checks the session guarantees of a system whose replies show which writes they reflect. log.ts decodes each
+ * reply into that set of writes: from a list of them, from an account's version, or from a balance that only one set gives
+ * (from-balances.ts). No search for an order is needed. Each session collects the writes that it requires, and every later reply
+ * must contain them:
+ *
+ *     c1 deposits, which creates version 4     c1 requires version 4 as its own write
+ *     c1 reads version 6                       c1 requires version 6 as an observed write
+ *     c1 reads version 5                       read-your-writes holds, but monotonic-reads is violated
+ *
+ * This file follows the sessions. write-order.ts also checks what other sessions see: a state that contains a write must contain
+ * what the writer required before it.
+ */
+
 import { firstAbove } from '../../../src/support/numbers.js';
 import { lacksWriteOnArrival } from '../../evidence/versions/lag.js';
 import type { SessionReadState, SessionStep, WriteId } from '../../evidence/versions/steps.js';

@@ -1,3 +1,25 @@
+/**
+ * The engine for a bank's causal guarantees. Balances do not name the transfers that they include, so a search must choose a set of
+ * transfers for each read.
+ *
+ * The transfers are divided into chains, such as one for each session, and a replica applies each chain in order (sessions.ts). A
+ * set of transfers is therefore a cut: for each chain, the number of its transfers that are included. A read's cut must give the
+ * balances that it returned (cuts.ts). The guarantees restrict the cuts further (requirements.ts):
+ *
+ *     monotonic-writes      a cut with a transfer has that session's earlier transfers
+ *     writes-follow-reads   a cut with a transfer has the cuts of that session's earlier reads
+ *     causal-order          both, and a cut has the reader's own transfers and the cuts of its earlier reads
+ *
+ * For the first two, what a session's earlier read at the same node required still holds, as it does in the checks of key-value
+ * stores. With a = 0 at first:
+ *
+ *     c1: deposit 1, deposit 2        chain 0
+ *     c2: read a = 3, deposit 10      chain 1; the read has the cut [2, 0]
+ *     c3: read a = 11                 only the cut [1, 1] gives 11
+ *
+ * That cut has the deposit of 10 without all that c2 had read, so it violates writes-follow-reads. search.ts assigns the cuts.
+ */
+
 import { declaredLevelOf } from '../../../../src/history/bank-consistency.js';
 import type { History } from '../../../../src/history/history.js';
 import type { Findings } from '../../../base/checker.js';

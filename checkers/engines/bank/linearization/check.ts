@@ -1,3 +1,18 @@
+/**
+ * The engine that finds one order of all calls of a bank which respects real time and explains every result. The general search
+ * would try each order of the concurrent transfers. But transfers commute, so between two reads only their set matters, and their
+ * order only has to avoid overdrafts. With a = 10 and b = 0 at first:
+ *
+ *     a → b: 1       |----------------|
+ *     a → b: 2       |----------------|
+ *     read a=8 b=2     |--|                 only the set {2} gives this
+ *     read a=9 b=1           |--|           only {1} gives this, but a later read must include the 2: a violation
+ *
+ * If the replies have positions or versions, this file replays the order that they report. Otherwise partitions.ts makes a
+ * partition for the order engine, and search-bank.ts tries the cheapest method first: likely orders (witness/), bounds on each
+ * balance (bounds.ts), and the search from one read to the next (read-to-read.ts).
+ */
+
 import type { History } from '../../../../src/history/history.js';
 import { firstAbove } from '../../../../src/support/numbers.js';
 import type { Findings, TimeBudget } from '../../../base/checker.js';

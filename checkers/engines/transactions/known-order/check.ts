@@ -1,3 +1,18 @@
+/**
+ * The engine for transactions whose log shows the order of each key's versions, as lists and version numbers do. All dependencies
+ * follow from that order, so a level is decided by looking for cycles, as in Elle:
+ *
+ *     a: append x 1, append y 1
+ *     b: append x 2, append y 2
+ *     c: r x [1 2], r y [2 1]        x shows a -ww-> b, and y shows b -ww-> a: a cycle that every level forbids (G0)
+ *
+ * 1. index-lists.ts or index-versioned.ts finds the version orders, and the anomalies that need no cycle.
+ * 2. dependencies.ts builds the graph, and analysis.ts sorts it. A complete order proves the level.
+ * 3. Otherwise find-cycles.ts finds the shortest forbidden cycles, and visibility.ts the missed writes of the weaker levels.
+ * 4. If the log leaves a writer or a part of a version order open, a pass counts only once ambiguity/ has resolved that.
+ * 5. certify.ts turns the order or the cycle into a certificate.
+ */
+
 import type { Certificate } from '../../../../src/history/certificate.js';
 import type { Transactions } from '../../../../src/history/transactions/model.js';
 import { BudgetExhaustedError, type SearchBudget } from '../../../base/search-budget.js';

@@ -1,3 +1,16 @@
+/**
+ * The engine for transactions on registers, whose log does not show the order of a key's versions. Written values are unique, so it
+ * does show whom each read read from (reads-from.ts). A level holds if some order of the commits explains all reads. Each read
+ * constrains that order: any other write of its key that the reader must see comes before the one that it returned.
+ *
+ *     a: w x 1, w y 1
+ *     b: w x 2, w y 2        c saw b and read x from a, so b commits before a.
+ *     c: r x 1, r y 2        c saw a and read y from b, so a commits before b. The cycle violates read-atomic.
+ *
+ * Up to `causal`, the log alone says which writes a reader must see, so inferring the constraints decides the level (weak/). At the
+ * stronger levels that depends on the order itself. strong/ infers what it can, and searches for the rest.
+ */
+
 import type { Transactions } from '../../../../src/history/transactions/model.js';
 import { BudgetExhaustedError, createSubBudget, type SearchBudget } from '../../../base/search-budget.js';
 import { clientOrderOf, ISOLATION_LEVELS, type IsolationLevel, levelImplies } from '../levels.js';
