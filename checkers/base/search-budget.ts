@@ -1,7 +1,22 @@
-/** Limits the work of a check. It counts steps instead of seconds, so the same history always gets the same verdict. */
-export interface SearchBudget {
-  /** Elementary steps left. One step examines an edge, a list element or a state. */
+/**
+ * Searches count their work in steps instead of seconds, so the same history always gets the same verdict. A step examines an
+ * edge, a list element or a state. Each engine weighs its own steps, so their limits cannot be compared.
+ */
+
+/** The work that a search may still do. It subtracts its steps, and gives up when they run out. */
+export interface WorkLeft {
   steps: number;
+}
+
+/** The work that a search has done. It adds to these, and pauses now and then, so that its caller can decide when to stop. */
+export interface WorkDone {
+  steps: number;
+  /** An estimate of the memory that the search holds. */
+  bytes: number;
+}
+
+/** Limits the work, the memory and the time of a whole check. */
+export interface SearchBudget extends WorkLeft {
   /** The maximum number of integers in auxiliary tables, not counting the history's columns and the graph's edges. */
   readonly cells: number;
   /** Returns true once the user's time limit has passed. It is polled periodically. */

@@ -3,6 +3,7 @@ import { type ExactNumber, isBelow, isNegative, subtractExact } from '../../../s
 import { pluralize } from '../../../src/support/text/pluralize.js';
 import { type Diagnosis, type Explanation, nameLikelyCause, step } from '../../base/findings.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
+import type { WorkLeft } from '../../base/search-budget.js';
 import type { ViolationStep } from '../../base/verdict.js';
 import { type BankCall, limitsOf, openBankOf, type ReadCall, type TransferCall } from '../../evidence/bank/calls.js';
 import { callStep, formatBalanceList, formatCallResult, formatTransferCall } from '../../evidence/bank/format.js';
@@ -12,7 +13,7 @@ import { rowsOfKind, txAt } from '../../evidence/events/event-index.js';
 import { nodeAt } from '../../evidence/events/incarnations.js';
 import { accountSumsOf, acknowledgedBalance, surplusOf } from './account-sums.js';
 import { createPrefixSearch } from './prefixes.js';
-import { findMovements, type Movement, type StepAllowance } from './subsets.js';
+import { findMovements, type Movement } from './subsets.js';
 
 /**
  * Guesses why a read of an open bank returned wrong balances. The guess only explains a violation, and never decides one.
@@ -43,7 +44,7 @@ interface Anomaly {
   read: ReadCall;
   base: ReadCall | undefined;
   /** The search budget that all hypotheses share. */
-  allowance: StepAllowance;
+  allowance: WorkLeft;
 }
 
 /** A read of all accounts says more than the first wrong result, if it follows within this many observations. */

@@ -10,6 +10,7 @@ import {
   minExact,
   subtractExact,
 } from '../../../src/support/exact-numbers.js';
+import type { WorkDone, WorkLeft } from '../../base/search-budget.js';
 import type { BalanceLimit } from '../../evidence/bank/calls.js';
 import { changeBy, type Leg, type LegChange } from '../../evidence/bank/legs.js';
 import type { TransferEntry } from './linearization/ledger.js';
@@ -22,11 +23,7 @@ export interface Movement {
   price?: number;
 }
 
-/** The steps that searches may still take. A step takes roughly half a microsecond. */
-export interface StepAllowance {
-  steps: number;
-}
-
+/** A step takes roughly half a microsecond. */
 const MAX_STEPS_PER_SEARCH = 200_000;
 /** `isOutOfReach` scans all movements for each limit. */
 const MAX_SCANNED_LIMITS = 16;
@@ -39,7 +36,7 @@ export function findMovements<Option extends Movement>(
   limits: readonly BalanceLimit[],
   balanceOf: (account: string) => ExactNumber,
   optional: readonly Option[],
-  allowance: StepAllowance,
+  allowance: WorkLeft,
   maxPrice = Infinity,
 ): Option[] | 'none' | 'undecided' {
   if (allowance.steps < 0) return 'undecided';
@@ -78,7 +75,6 @@ export function findMovements<Option extends Movement>(
 type NumberedMovement = Omit<TransferEntry, 'legs'> & { legs: readonly Leg<number>[] };
 type SearchResult = NumberedMovement[] | 'none' | 'undecided';
 type PriceOf = (option: NumberedMovement) => number;
-type StepCounter = { steps: number; bytes: number };
 
 interface IntegerProblem {
   limits: { account: number; min: number; max: number }[];
@@ -111,7 +107,7 @@ function searchIntegers(
   { limits, entries }: IntegerProblem,
   priceOf: PriceOf,
   maxPrice: number,
-  counter: StepCounter,
+  counter: WorkDone,
 ): SearchResult {
   const pool = createTransferPool(entries, limits.length, priceOf);
   const sets = enumerateTransferSets(
@@ -136,7 +132,7 @@ function tryAllSets(
   options: readonly NumberedMovement[],
   priceOf: PriceOf,
   maxPrice: number,
-  counter: StepCounter,
+  counter: WorkDone,
 ): SearchResult {
   if (options.length > MAX_EXACT_OPTIONS) return 'undecided';
   const addLegs = (sums: readonly ExactNumber[], option: NumberedMovement, part = (change: ExactNumber) => change) =>

@@ -7,7 +7,7 @@ import {
   type ValueGraph,
   type ValueNode,
 } from './graph.js';
-import { isTurnOver, type StepMeter } from './meter.js';
+import { isTurnOver, type RegisterWork } from './meter.js';
 
 /** The search earns this many steps for each completion that it gets past, and can save up to MAX_CREDIT. */
 const STEPS_PER_CALL = 20;
@@ -33,7 +33,10 @@ interface Frame {
  * Looks for an order depth first, and gives up as soon as it stops making progress. It decides easy histories faster
  * than the sweep does. Its failure proves nothing, so it may skip moves and remember dead ends by their hash alone.
  */
-export function* findOrderDepthFirst(graph: ValueGraph, meter: StepMeter): Generator<void, RegisterCall[] | undefined> {
+export function* findOrderDepthFirst(
+  graph: ValueGraph,
+  meter: RegisterWork,
+): Generator<void, RegisterCall[] | undefined> {
   const { calls } = graph;
   const pool = createCallPool(graph);
   const { byEnd, isPlaced } = pool;

@@ -3,7 +3,7 @@ import type { PartitionSearch } from '../order/partition.js';
 import { tightenDeadlines } from './deadlines.js';
 import { findOrderDepthFirst } from './depth-first.js';
 import type { ValueGraph } from './graph.js';
-import { createStepMeter, type StepMeter } from './meter.js';
+import { createRegisterWork, type RegisterWork } from './meter.js';
 import type { RegisterOp, RegisterValue } from './model.js';
 import type { RegisterRefutation } from './refutation.js';
 import { buildRegisterGraph } from './register-graph.js';
@@ -48,7 +48,7 @@ export function* searchRegister(
 ): PartitionSearch<RegisterSearchResult> {
   const graph = buildGraph(tasks, initialStates);
   if (graph === 'unsupported' || 'reason' in graph) return graph;
-  const meter = createStepMeter();
+  const meter = createRegisterWork();
   const search = searchGraph(graph, meter, options);
   for (let reported = 0; ; reported = meter.steps) {
     const next = search.next();
@@ -71,7 +71,7 @@ function buildGraph(
 
 function* searchGraph(
   graph: ValueGraph,
-  meter: StepMeter,
+  meter: RegisterWork,
   options: RegisterSearchOptions,
 ): Generator<void, RegisterSearchResult> {
   if (options.tightensDeadlines) tightenDeadlines(graph);

@@ -1,5 +1,5 @@
 import { type RegisterCall, UNREAD_VALUE } from './graph.js';
-import type { StepMeter } from './meter.js';
+import type { RegisterWork } from './meter.js';
 import { projectOntoValue } from './projection.js';
 import type { RegisterRefutation } from './refutation.js';
 import { listPlacedCalls, type PartialOrder } from './sweep/state.js';
@@ -49,7 +49,7 @@ interface Obstacle {
  */
 export function* sweepWithWidening(
   timeline: RegisterTimeline,
-  meter: StepMeter,
+  meter: RegisterWork,
   options: WideningOptions,
 ): Generator<void, WideningResult> {
   const { events } = timeline;
@@ -111,7 +111,7 @@ function checkpointBefore(event: number, level: number, interval: number): numbe
 function* refuteObstacle(
   timeline: RegisterTimeline,
   obstacle: Obstacle,
-  meter: StepMeter,
+  meter: RegisterWork,
   { checkpointInterval, projectionLevel }: WideningOptions,
 ): Generator<void, RegisterRefutation | undefined> {
   // Most obstacles give way to the first widening.
@@ -133,7 +133,7 @@ function* refuteGrowingWindows(
   timeline: RegisterTimeline,
   isProjection: boolean,
   { event, level }: Obstacle,
-  meter: StepMeter,
+  meter: RegisterWork,
   interval: number,
 ): Generator<void, RegisterRefutation | undefined> {
   const sizes = Array.from({ length: isProjection ? level + 4 : level }, (_, size) => size);

@@ -1,5 +1,5 @@
 import { NEVER, NO_VALUE, type RegisterCall, UNREAD_VALUE } from './graph.js';
-import type { StepMeter } from './meter.js';
+import type { RegisterWork } from './meter.js';
 import type { RegisterRefutation } from './refutation.js';
 import { createInitialOrders, listStarvedCalls, startSweep, sweepCompletion, sweepInvocation } from './sweep/sweep.js';
 import type { RegisterTimeline } from './timeline.js';
@@ -20,7 +20,7 @@ export interface EventWindow {
 export function* refuteWindow(
   timeline: RegisterTimeline,
   { first, last, width, reusesIndeterminate }: EventWindow,
-  meter: StepMeter,
+  meter: RegisterWork,
 ): Generator<void, RegisterRefutation | 'has-order' | 'too-wide'> {
   const { events } = timeline;
   const start = events[first].isEnd ? events[first].call.end : events[first].call.invoke;

@@ -10,17 +10,10 @@
  * The last two describe the state of one replica, so both reads must have gone to the same node, as far as that is known.
  */
 
+import type { WorkLeft } from '../../base/search-budget.js';
 import { firstAboveIn } from '../../evidence/stores/columns.js';
 import { ACCESS, FROM_START } from '../../evidence/stores/log.js';
-import {
-  findChain,
-  indexReaders,
-  type LinkChain,
-  MAP_COST,
-  readerOf,
-  type StoreGraph,
-  type WorkLimit,
-} from './causal-graph.js';
+import { findChain, indexReaders, type LinkChain, MAP_COST, readerOf, type StoreGraph } from './causal-graph.js';
 import { createStaleReadSearch } from './stale-reads.js';
 
 type SessionGuarantee = 'read-your-writes' | 'monotonic-reads' | 'monotonic-writes' | 'writes-follow-reads';
@@ -55,7 +48,7 @@ type ReadCheck = (link: number, reader: number, newer: Int32Array) => Omit<Store
 export function createAnomalySearch(graph: StoreGraph, nodeOf: NodeOfOperation) {
   const searchStaleReads = createStaleReadSearch(graph);
   const observations = createObservations(graph, nodeOf);
-  return (guarantee: ClientGuarantee, max: number, limit: WorkLimit): StoreAnomaly[] => {
+  return (guarantee: ClientGuarantee, max: number, limit: WorkLeft): StoreAnomaly[] => {
     const checkRead = createReadChecks(graph, observations, limit)[guarantee];
     const byReader = new Map<number, StoreAnomaly>();
     searchStaleReads(limit, (link, reader, newer) => {
@@ -78,7 +71,7 @@ export function createAnomalySearch(graph: StoreGraph, nodeOf: NodeOfOperation) 
 function createReadChecks(
   graph: StoreGraph,
   observations: Observations,
-  limit: WorkLimit,
+  limit: WorkLeft,
 ): Record<ClientGuarantee, ReadCheck> {
   const { session, source, links } = graph;
   const keyOf = (link: number) => links.log.keyOf[links.log.version[links.access[link]]];
@@ -172,7 +165,7 @@ function createObservations(graph: StoreGraph, nodeOf: NodeOfOperation) {
     readersOf,
     isAtSameNode: (link: number, at: number) => nodeOf(operation[readerOf(graph, link)]) === nodeOf(operation[at]),
     /** Finds a link by which the session of `upTo` had read from a write by then. */
-    findRead(write: number, upTo: number, limit: WorkLimit, accepts?: (link: number) => boolean): number | undefined {
+    findRead(write: number, upTo: number, limit: WorkLeft, accepts?: (link: number) => boolean): number | undefined {
       const all = readersOf(write, upTo);
       limit.steps -= MAP_COST + all.length;
       return all.find((link) => session[readerOf(graph, link)] === session[upTo] && (accepts?.(link) ?? true));
@@ -190,7 +183,7 @@ function findReorderedAppends(
   { links, operation, source }: StoreGraph,
   isForbidden: (older: number, newer: number) => boolean,
   max: number,
-  limit: WorkLimit,
+  limit: WorkLeft,
 ): StoreAnomaly[] {
   const { log, access, cell } = links;
   const isList = new Uint8Array(log.keys);

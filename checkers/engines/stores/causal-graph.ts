@@ -1,3 +1,4 @@
+import type { WorkLeft } from '../../base/search-budget.js';
 import { firstAboveIn, sortIntoBuckets } from '../../evidence/stores/columns.js';
 import type { StoreLinks } from '../../evidence/stores/links.js';
 
@@ -79,13 +80,8 @@ export function readerOf({ links, position }: StoreGraph, link: number): number 
   return position[links.owner[links.access[link]]];
 }
 
-/** The work that an analysis may still do, in visited operations and links. */
-export interface WorkLimit {
-  steps: number;
-}
-
 /** Returns the chain with the fewest links that leads from one position to a later one, or undefined if there is none. */
-export function findChain(graph: StoreGraph, from: number, to: number, limit: WorkLimit): LinkChain | undefined {
+export function findChain(graph: StoreGraph, from: number, to: number, limit: WorkLeft): LinkChain | undefined {
   const { links, operation, session, previous, source } = graph;
   /** For each visited position: the first link of its chain to `to`, or -1 if session order leads there. */
   const next = new Map<number, number>();
@@ -107,7 +103,7 @@ export function findChain(graph: StoreGraph, from: number, to: number, limit: Wo
   return undefined;
 }
 
-/** The steps that an access to a hash table is worth. */
+/** A step visits an operation or a link. An access to a hash table is worth this many. */
 export const MAP_COST = 20;
 
 /** Returns a function that lists the links which read from a position, up to those of a given reader. */

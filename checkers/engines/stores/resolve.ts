@@ -5,9 +5,10 @@
  * an open link that the guess's first anomaly rests on. With unique values there is nothing to guess.
  */
 
+import type { WorkLeft } from '../../base/search-budget.js';
 import { type SourceChoice, type StoreLinks, UNRESOLVED } from '../../evidence/stores/links.js';
 import { type ClientGuarantee, createAnomalySearch, type NodeOfOperation, type StoreAnomaly } from './anomalies.js';
-import { buildStoreGraph, findChain, type LinkChain, type StoreGraph, type WorkLimit } from './causal-graph.js';
+import { buildStoreGraph, findChain, type LinkChain, type StoreGraph } from './causal-graph.js';
 
 export type Refutation = { cycle: LinkChain; sources: Int32Array } | { graph: StoreGraph; anomalies: StoreAnomaly[] };
 
@@ -33,7 +34,7 @@ export function createResolver(links: StoreLinks, nodeOf: NodeOfOperation) {
     const graph = buildStoreGraph(links, sources);
     if ('cycle' in graph) return (): Refutation => ({ ...graph, sources });
     const search = createAnomalySearch(graph, nodeOf);
-    return (guarantee: ClientGuarantee, max: number, limit: WorkLimit): Refutation | undefined => {
+    return (guarantee: ClientGuarantee, max: number, limit: WorkLeft): Refutation | undefined => {
       const anomalies = search(guarantee, max, limit);
       return anomalies.length > 0 ? { graph, anomalies } : undefined;
     };

@@ -8,16 +8,17 @@
  * The cost is the number of operations times the number of sessions that have an open window.
  */
 
+import type { WorkLeft } from '../../base/search-budget.js';
 import { createIntegerList, firstAboveIn, sortIntoBuckets } from '../../evidence/stores/columns.js';
 import { UNRESOLVED } from '../../evidence/stores/links.js';
 import { FROM_START } from '../../evidence/stores/log.js';
-import { findChain, MAP_COST, type StoreGraph, type WorkLimit } from './causal-graph.js';
+import { findChain, MAP_COST, type StoreGraph } from './causal-graph.js';
 
 /** `newer` are the positions of writes of one session, in order, that follow the link's source and precede its reader. Return true to stop. */
 export type OnStaleRead = (link: number, reader: number, newer: Int32Array) => boolean;
 
 /** Returns a search that can be repeated. It skips the sweeps in which it has found nothing before. It returns false if it exceeds the limit. */
-export function createStaleReadSearch(graph: StoreGraph): (limit: WorkLimit, onStale: OnStaleRead) => boolean {
+export function createStaleReadSearch(graph: StoreGraph): (limit: WorkLeft, onStale: OnStaleRead) => boolean {
   const { links, operation, session, previous, source } = graph;
   const { first: firstLink, cell: cellOfLink } = links;
   const { sweeps, firstWrite, writeAt, writeCell, isSuspect } = planSweeps(graph);
@@ -28,7 +29,7 @@ export function createStaleReadSearch(graph: StoreGraph): (limit: WorkLimit, onS
   const clock = new Int32Array(operation.length);
 
   /** Returns a link, its reader and its range of writes for each read that follows a write which is later than its source. */
-  function sweepForwards(sweep: number, limit: WorkLimit): number[] {
+  function sweepForwards(sweep: number, limit: WorkLeft): number[] {
     const { from, to } = sweeps[sweep];
     const low = firstWrite[sweep];
     const high = firstWrite[sweep + 1];
@@ -61,7 +62,7 @@ export function createStaleReadSearch(graph: StoreGraph): (limit: WorkLimit, onS
     return found;
   }
 
-  function sweepBackwards(own: number, from: number, to: number, limit: WorkLimit): void {
+  function sweepBackwards(own: number, from: number, to: number, limit: WorkLeft): void {
     clock.fill(NEVER, from, to + 1);
     let steps = to - from;
     for (let at = to; at > from; at--) {

@@ -1,7 +1,7 @@
 import { findWitnessError } from '../../../checkers/engines/order/witness.js';
 import { tightenDeadlines } from '../../../checkers/engines/registers/deadlines.js';
 import { listFreeStartValues } from '../../../checkers/engines/registers/free-start.js';
-import { createStepMeter } from '../../../checkers/engines/registers/meter.js';
+import { createRegisterWork } from '../../../checkers/engines/registers/meter.js';
 import { createRegisterModel } from '../../../checkers/engines/registers/model.js';
 import { projectOntoValue } from '../../../checkers/engines/registers/projection.js';
 import { buildRegisterGraph } from '../../../checkers/engines/registers/register-graph.js';
@@ -90,7 +90,7 @@ function isAnyWindowRefuted(
   return [timeline, timeline, projection].some((view, attempt) => {
     const first = attempt === 0 ? 0 : below(last + 1);
     const window = { first, last, width: 300, reusesIndeterminate: attempt > 0 && below(3) === 0 };
-    const sweep = refuteWindow(view, window, createStepMeter());
+    const sweep = refuteWindow(view, window, createRegisterWork());
     for (;;) {
       const next = sweep.next();
       if (next.done) return typeof next.value !== 'string';

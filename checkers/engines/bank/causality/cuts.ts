@@ -1,8 +1,8 @@
 import { addExact, type ExactNumber, subtractExact } from '../../../../src/support/exact-numbers.js';
 import { firstAbove } from '../../../../src/support/numbers.js';
+import type { WorkLeft } from '../../../base/search-budget.js';
 import type { ReadCall } from '../../../evidence/bank/calls.js';
 import { changeBy, createAmountHash } from '../../../evidence/bank/legs.js';
-import type { WorkLimit } from '../../stores/causal-graph.js';
 import type { Cut, CutRequirements } from './requirements.js';
 import type { LedgerSessions } from './sessions.js';
 
@@ -29,7 +29,7 @@ const MAX_OPEN_CHAINS = 2000;
 export function createCutEnumerator(
   { initial, chains }: LedgerSessions,
   { needsOf }: CutRequirements,
-  limit: WorkLimit,
+  limit: WorkLeft,
 ) {
   /** For each prefix of a chain: the event by which all of it was requested. */
   const requestedBy = chains.map((chain) => {

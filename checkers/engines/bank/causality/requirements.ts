@@ -1,20 +1,6 @@
-/**
- * Balances do not name the transfers that they include, so a search must choose a set of transfers for each read.
- *
- * The transfers are divided into chains, such as one for each session, and a replica applies each chain in order. A set of
- * transfers is therefore a cut: for each chain, the number of its transfers that are included. The cut [2, 0] has the first
- * two transfers of chain 0, and none of chain 1. A read's cut must give the balances that it returned. The guarantees
- * restrict the cuts further:
- *
- *     monotonic-writes      a cut with a transfer has that session's earlier transfers
- *     writes-follow-reads   a cut with a transfer has the cuts of that session's earlier reads
- *     causal-order          both, and a cut has the reader's own transfers and the cuts of its earlier reads
- *
- * For the first two, what a session's earlier read at the same node required still holds, as it does in the
- * checks of key-value stores. Reads are identified by their index in `reads`, and -1 means none.
- */
+/** Derives the least cut that a guarantee allows a read (see check.ts). Reads are identified by their index in `reads`, and -1 means none. */
 
-import type { WorkLimit } from '../../stores/causal-graph.js';
+import type { WorkLeft } from '../../../base/search-budget.js';
 import type { LedgerSessions, SessionTransfer } from './sessions.js';
 
 export type LedgerGuarantee = 'monotonic-writes' | 'writes-follow-reads' | 'causal-order';
@@ -27,7 +13,7 @@ export type CutRequirements = ReturnType<typeof createCutRequirements>;
 const CUT_STEPS = 4;
 
 /** Holds the cuts that were assigned to the reads so far, in their order, and derives what the next read must include. */
-export function createCutRequirements({ chains, reads }: LedgerSessions, guarantee: LedgerGuarantee, limit: WorkLimit) {
+export function createCutRequirements({ chains, reads }: LedgerSessions, guarantee: LedgerGuarantee, limit: WorkLeft) {
   const empty: Cut = new Int32Array(chains.length);
   const cutCost = CUT_STEPS * (chains.length + 10);
   /** For each read, its cut. */

@@ -1,9 +1,10 @@
 import TinyQueue from 'tinyqueue';
+import type { WorkDone } from '../../../base/search-budget.js';
 import { changeBy } from '../../../evidence/bank/legs.js';
 import type { PartitionSearch } from '../../order/partition.js';
 import { amountOf, type BankLedger, type LedgerEntry, type ObservationEntry, type TransferEntry } from './ledger.js';
 import { type BalanceVector, isExactBalance, maxBalance } from './model.js';
-import { orderTransfers, type StepCounter } from './transfer-order.js';
+import { orderTransfers } from './transfer-order.js';
 import { areAmountsVaried, createTransferPool, enumerateTransferSets } from './transfer-sets.js';
 
 export type ReadToReadResult =
@@ -33,7 +34,7 @@ interface Checkpoint {
   successors?: Generator<Checkpoint | undefined, LedgerEntry[] | undefined> | undefined;
 }
 
-interface Search extends StepCounter {
+interface Search extends WorkDone {
   ledger: BankLedger;
   isStartKnown: boolean;
   /** Applies a task with the plain model. */

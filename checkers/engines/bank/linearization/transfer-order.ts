@@ -1,11 +1,6 @@
+import type { WorkDone } from '../../../base/search-budget.js';
 import { isUncovered } from '../../../evidence/bank/legs.js';
 import type { TransferEntry } from './ledger.js';
-
-/** Counts work and memory. A generator that takes one yields `undefined` now and then, so that its caller can pause it. */
-export interface StepCounter {
-  steps: number;
-  bytes: number;
-}
 
 /** A prefix of an order. The transfers still to place are `open`, by completion, and those from index `next` on. */
 interface Prefix {
@@ -23,13 +18,14 @@ const BYTES_PER_SET_ENTRY = 100;
  * holds is placed, and others only if that helps. Returns undefined if there is no such order.
  *
  * The search is depth first and tries the transfer that completes first, which nearly always works. The balances after
- * a prefix depend only on its set of transfers, so a set that has failed once is not tried again.
+ * a prefix depend only on its set of transfers, so a set that has failed once is not tried again. It yields now and then, so
+ * that its caller can pause it.
  */
 export function* orderTransfers(
   start: readonly number[],
   transfers: readonly TransferEntry[],
   isRequired: (transfer: TransferEntry) => boolean,
-  counter: StepCounter,
+  counter: WorkDone,
 ): Generator<undefined, TransferEntry[] | undefined> {
   const byInvoke = transfers.toSorted((a, b) => a.invoke - b.invoke);
   const balances = [...start];

@@ -1,6 +1,6 @@
+import type { WorkDone } from '../../../base/search-budget.js';
 import { amountOf, type ObservationEntry, type TransferEntry } from './ledger.js';
 import { type BalanceVector, maxBalance, minBalance } from './model.js';
-import type { StepCounter } from './transfer-order.js';
 
 /** The transfers that may come before the next observation. */
 export interface TransferPool {
@@ -99,7 +99,7 @@ export function* enumerateTransferSets(
   balances: BalanceVector<number>,
   { limits, invoke }: Pick<ObservationEntry, 'limits' | 'invoke'>,
   [minPrice, maxPrice]: readonly [number, number],
-  counter: StepCounter,
+  counter: WorkDone,
 ): Generator<TransferEntry[] | undefined, boolean> {
   const minChange = limits.map(({ account, min }) => min - maxBalance(balances[account]));
   const maxChange = limits.map(({ account, max }) => max - minBalance(balances[account]));

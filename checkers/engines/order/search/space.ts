@@ -1,12 +1,6 @@
+import type { WorkDone } from '../../../base/search-budget.js';
 import type { MoveSchedule } from './schedule.js';
-import {
-  createTransitionTable,
-  NO_STATE,
-  nextStateOf,
-  numberState,
-  type SearchMeter,
-  type TransitionTable,
-} from './transitions.js';
+import { createTransitionTable, NO_STATE, nextStateOf, numberState, type TransitionTable } from './transitions.js';
 import { CONFIG_WORD, type Configuration } from './visited.js';
 
 const { state: STATE, position: POSITION, bits: BITS } = CONFIG_WORD;
@@ -34,7 +28,8 @@ export interface SearchSpace<State = unknown, Op = unknown> {
   readonly schedule: MoveSchedule<State, Op>;
   readonly lifetime: number;
   readonly guessesReads: boolean;
-  readonly meter: SearchMeter;
+  /** The steps since the search last yielded, and the memory that it keeps until it ends. */
+  readonly meter: WorkDone;
   readonly table: TransitionTable<State, Op>;
   readonly current: Configuration;
   readonly next: Configuration;

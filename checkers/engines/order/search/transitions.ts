@@ -1,11 +1,6 @@
 import { digestData, isSameData, mixHash } from '../../../../src/support/data/data-digest.js';
+import type { WorkDone } from '../../../base/search-budget.js';
 import type { SequentialModel } from '../model.js';
-
-/** The work that a search has done since it last yielded, and the memory that it keeps until it ends. */
-export interface SearchMeter {
-  steps: number;
-  bytes: number;
-}
 
 /** The next state of a transition that the model rejects. */
 export const NO_STATE = -1;
@@ -28,7 +23,7 @@ const MAX_HASHED_LENGTH = 16_383;
 export interface TransitionTable<State = unknown, Op = unknown> {
   readonly model: SequentialModel<State, Op>;
   readonly ops: readonly Op[];
-  readonly meter: SearchMeter;
+  readonly meter: WorkDone;
   /** Every state reached so far, by number. */
   readonly states: State[];
   readonly primitives: Map<unknown, number>;
@@ -51,7 +46,7 @@ export function createObjectList<Item>(): Item[] {
 export function createTransitionTable<State, Op>(
   model: SequentialModel<State, Op>,
   ops: readonly Op[],
-  meter: SearchMeter,
+  meter: WorkDone,
 ): TransitionTable<State, Op> {
   return {
     model,

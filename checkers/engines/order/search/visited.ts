@@ -1,5 +1,6 @@
 import { mixHash } from '../../../../src/support/data/data-digest.js';
-import { createObjectList, type SearchMeter } from './transitions.js';
+import type { WorkDone } from '../../../base/search-budget.js';
+import { createObjectList } from './transitions.js';
 
 /** A prefix of a linearization, reduced to what decides how it can go on. */
 export interface Configuration {
@@ -26,7 +27,7 @@ const BYTES_PER_LIST = 64;
 export interface VisitedSet {
   /** The number of words in a configuration. */
   readonly stride: number;
-  readonly meter: SearchMeter;
+  readonly meter: WorkDone;
   readonly width: number;
   isPruned: boolean;
   /** By configuration. Undefined for one that a later one has replaced. */
@@ -38,7 +39,7 @@ export interface VisitedSet {
   listBytes: number;
 }
 
-export function createVisitedSet(stride: number, meter: SearchMeter, width = Number.POSITIVE_INFINITY): VisitedSet {
+export function createVisitedSet(stride: number, meter: WorkDone, width = Number.POSITIVE_INFINITY): VisitedSet {
   const [words, heads, links] = [stride, 1, 1].map((size) => new Int32Array(size * INITIAL_CAPACITY));
   return { stride, meter, width, isPruned: false, used: createObjectList(), words, heads, links, listBytes: 0 };
 }

@@ -1,5 +1,5 @@
 import { NEVER, type RegisterCall, type RegisterEffect } from '../graph.js';
-import type { StepMeter } from '../meter.js';
+import type { RegisterWork } from '../meter.js';
 import type { RegisterTimeline } from '../timeline.js';
 
 /** A blind write and the calls up to the next one. Blocks are ordered by `start`, then by `rank`. */
@@ -44,7 +44,7 @@ export interface PartialOrder extends PlacementState {
 
 export interface RegisterSweep {
   timeline: RegisterTimeline;
-  meter: StepMeter;
+  meter: RegisterWork;
   /** Calls that were invoked before this time may have taken effect before the sweep began. */
   since: number;
   /** Lets an indeterminate call take effect any number of times. That only adds orders, and merges many of them. */
