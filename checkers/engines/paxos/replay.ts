@@ -1,3 +1,17 @@
+/**
+ * The Paxos engine replays the messages and local events of a run, and keeps what no single node knows: every promise, and a tally
+ * of the votes for each slot in each ballot (state.ts). A value is chosen once its tally has a quorum. Each event is checked
+ * against the state before it. With three nodes:
+ *
+ *     n1 proposes x for slot 1 in ballot 1     a new tally
+ *     n1 votes for x                           1 of 3 votes
+ *     n1 replies that x was applied            a violation, because x is not chosen yet
+ *     n2 votes for x                           2 of 3 votes: x is chosen
+ *
+ * This file hands each event to its rules: promises.ts, ballots.ts with new-view.ts, chosen.ts and outcomes.ts. Other checks use
+ * the same state through trace.ts, to say how far a transaction got.
+ */
+
 import type { ConsensusSpec } from '../../../src/history/consensus-spec.js';
 import type { History } from '../../../src/history/history.js';
 import { nodeAt } from '../../evidence/events/incarnations.js';
