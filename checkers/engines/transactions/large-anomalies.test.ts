@@ -1,11 +1,11 @@
-import { findCertificateFlaw } from '../../src/features/logs/verify/verify.js';
-import type { Certificate } from '../../src/history/certificate.js';
-import type { Transactions } from '../../src/history/transactions/model.js';
-import { checkTransactions } from '../../test/support/transactions/check-transactions.js';
-import { parseListLog, parseVersionedLog } from '../../test/support/transactions/parse-ordered-log.js';
-import { parseRegisterLog } from '../../test/support/transactions/parse-register-log.js';
-import type { CycleDetails } from '../base/violation-details.js';
-import { levelImplies } from '../engines/transactions/levels.js';
+import { findCertificateFlaw } from '../../../src/features/logs/verify/verify.js';
+import type { Certificate } from '../../../src/history/certificate.js';
+import type { Transactions } from '../../../src/history/transactions/model.js';
+import { checkTransactions } from '../../../test/support/transactions/check-transactions.js';
+import { parseListLog, parseVersionedLog } from '../../../test/support/transactions/parse-ordered-log.js';
+import { parseRegisterLog } from '../../../test/support/transactions/parse-register-log.js';
+import type { CycleDetails } from '../../base/violation-details.js';
+import { levelImplies } from './levels.js';
 
 /** Anomalies that exceed a limit of a report, a certificate or a fast path. */
 
