@@ -1,4 +1,3 @@
-import { createSeedTally } from '../../src/features/search/explore/tally.js';
 import { CATALOG } from '../support/fake-service/catalog.js';
 import {
   combineLaws,
@@ -8,7 +7,7 @@ import {
   selectVariant,
 } from '../support/fake-service/laws.js';
 import type { Campaign } from './campaign.js';
-import { requireAllPass } from './require-all-pass.js';
+import { requireAllPass, tallyProblems } from './require-all-pass.js';
 
 const CASES: Readonly<Record<string, StyleChange>> = {
   ...Object.fromEntries(Object.entries(STYLE_LAWS).map(([law, variants]) => [law, selectVariant(variants)])),
@@ -23,8 +22,7 @@ export const comparisonLawsCampaign: Campaign = {
   cases: () => Object.keys(CASES),
   runSeed: (name) => (seed) => {
     const wrong = CATALOG.flatMap((service) => findWrongVerdict(service, seed, CASES[name]));
-    const outcome = wrong.length === 0 ? { pass: 1 } : { firstNonPass: { seed, because: wrong.join('\n') } };
-    return { ...createSeedTally(), runs: 1, ...outcome };
+    return tallyProblems(seed, 1, wrong.length === 0 ? [] : [wrong.join('\n')]);
   },
   findProblems: requireAllPass,
 };

@@ -8,7 +8,7 @@ const CASE_NAME = 'corrupted histories';
 export const corruptedHistoriesCampaign: Campaign = {
   description: 'every checker returns a verdict with valid witnesses, whatever the message bodies contain',
   seeds: 1000,
-  shortCase: { name: 'corrupted histories', seeds: 2 },
+  shortCase: { name: 'corrupted histories', seeds: 1 },
   cases: () => [CASE_NAME],
   runSeed: () => (seed) => {
     const { invalidWitnesses } = checkCorruptedHistory(seed);

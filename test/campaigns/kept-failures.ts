@@ -2,10 +2,9 @@ import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { FINDING_FOLDER, PROTOCOLS } from '../../bench/finding/protocols.js';
 import { EXIT } from '../../src/app/exit-code.js';
-import { createSeedTally } from '../../src/features/search/explore/tally.js';
 import { runCli } from '../support/cli/run-cli.js';
 import type { Campaign } from './campaign.js';
-import { requireAllPass } from './require-all-pass.js';
+import { requireAllPass, tallyProblems } from './require-all-pass.js';
 import { inTempDir } from './temp-dir.js';
 
 const BUGS = [
@@ -32,24 +31,25 @@ const UNRELATED_EDITS = {
   }, 170);`,
 };
 
-/** A case is named PROTOCOL/BUG. Its search always begins at seed 1. */
+/** Most of the cost is in the runs of a fixed node, which try every nearby schedule. This case has none of them. */
+const ONE_EDIT = { name: 'flush/never-resends after one edit', bug: 'flush/never-resends' };
+
+/** Every other case is named PROTOCOL/BUG. Its search always begins at seed 1. */
 export const keptFailuresCampaign: Campaign = {
   description: 'a kept failure still fails after an unrelated edit of its node, and passes once the bug is fixed',
   seeds: 1,
-  shortCase: { name: 'flush/never-resends', seeds: 1 },
-  cases: () => BUGS,
+  shortCase: { name: ONE_EDIT.name, seeds: 1 },
+  cases: () => [...BUGS, ONE_EDIT.name],
   async runRange(name, seed) {
-    const problems = await inTempDir((folder) => tryKeptFailure(name, folder));
-    const tally = { ...createSeedTally(), runs: 1 };
-    return problems.length === 0
-      ? { ...tally, pass: 1 }
-      : { ...tally, firstNonPass: { seed, because: problems.join('; ') } };
+    const hasOneEdit = name === ONE_EDIT.name;
+    const problems = await inTempDir((folder) => tryKeptFailure(hasOneEdit ? ONE_EDIT.bug : name, folder, hasOneEdit));
+    return tallyProblems(seed, 1, problems.length === 0 ? [] : [problems.join('; ')]);
   },
   findProblems: requireAllPass,
 };
 
 /** Keeps a failure in a copy of the nodes, runs it on edited ones, and returns what went wrong. */
-async function tryKeptFailure(name: string, folder: string): Promise<string[]> {
+async function tryKeptFailure(name: string, folder: string, hasOneEdit: boolean): Promise<string[]> {
   const protocol = dirname(name);
   const bug = basename(name);
   const system = PROTOCOLS.find((row) => row.name === protocol && row.bugs.includes(bug))?.system ?? 'bank';
@@ -72,6 +72,7 @@ async function tryKeptFailure(name: string, folder: string): Promise<string[]> {
     const edited = join(folder, `${change}.mjs`);
     writeFileSync(edited, `${line}\n${source}`);
     await expectExit(EXIT.notAsExpected, change, `"${edited}" --bug ${bug}`);
+    if (hasOneEdit) return problems;
   }
   await expectExit(EXIT.asExpected, 'the fix', `"${script}"`);
   // This shows that the added message is no failure by itself.

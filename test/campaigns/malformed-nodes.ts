@@ -11,7 +11,7 @@ import type { Campaign } from './campaign.js';
 export const malformedNodesCampaign: Campaign = {
   description: 'a correct bank with one malformed field causes no internal error, and violates only protocol rules',
   seeds: 2000,
-  shortCase: { name: 'snapshot-bank', seeds: 4 },
+  shortCase: { name: 'snapshot-bank', seeds: 2 },
   cases: () => Object.keys(MALFORMED_SCENARIOS),
   runSeed: (system) => (seed) => {
     const schedule = Math.floor(seed / SEEDS_PER_SCHEDULE);

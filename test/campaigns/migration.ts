@@ -16,7 +16,7 @@ const MIN_RUNS = 100;
 export const migrationCampaign: Campaign = {
   description: 'paxos-bank passes while accounts migrate under random cluster sizes, batch sizes, timers and faults',
   seeds: 2000,
-  shortCase: { name: 'paxos-bank', seeds: 2 },
+  shortCase: { name: 'paxos-bank', seeds: 1 },
   cases: () => ['paxos-bank'],
   runSeed: () => runSeed,
   findProblems(name, tally) {

@@ -12,7 +12,7 @@ const WITHOUT_BUG = ' without the bug';
 export const mutantsCampaign: Campaign = {
   description: 'every mutant violates exactly its expected rules, and its scenario violates none without the bug',
   seeds: 100,
-  shortCase: { name: 'snapshot-bank/credited-twice', seeds: 2 },
+  shortCase: { name: 'snapshot-bank/credited-twice', seeds: 1 },
   cases: () => allMutantNames().flatMap((mutant) => [mutant, mutant + WITHOUT_BUG]),
   scenario(name) {
     const withBug = openMutantScenario(name.replace(WITHOUT_BUG, ''));

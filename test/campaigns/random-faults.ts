@@ -18,7 +18,7 @@ const toleratedRules = (name: string) => (name.endsWith(IMPATIENT) ? ['progress/
 export const randomFaultsCampaign: Campaign = {
   description: 'paxos-bank and shard-bank violate no rule under random cluster sizes, timers and faults',
   seeds: 2500,
-  shortCase: { name: 'shard-bank', seeds: 2 },
+  shortCase: { name: 'shard-bank', seeds: 1 },
   cases: () => ['paxos-bank', 'shard-bank'].flatMap((system) => [system, system + IMPATIENT]),
   scenario: (name) => (seed) => scenarioOf(name, seed),
   toleratedRules,

@@ -15,7 +15,7 @@ const FOLDER = join(PACKAGE_ROOT, 'scenarios');
 export const scenariosCampaign: Campaign = {
   description: 'every reference scenario passes on any seed, and two runs of a seed produce identical histories',
   seeds: 100,
-  shortCase: { name: 'bank/reference-retries.yaml', seeds: 2 },
+  shortCase: { name: 'bank/reference-retries.yaml', seeds: 1 },
   cases: () =>
     Object.keys(BANK_SYSTEMS).flatMap((system) =>
       readdirSync(join(FOLDER, system))

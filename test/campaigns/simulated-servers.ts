@@ -2,12 +2,13 @@ import { planGeneratedSource } from '../../bench/generated-source.js';
 import type { OptionFlags } from '../../src/app/options/run-request.js';
 import { type ScenarioSource, scenarioOfSeed } from '../../src/features/search/explore/scenario-source.js';
 import { evaluateExploration } from '../../src/features/search/explore/search-obligations.js';
-import { createSeedTally, type SeedTally, tallyRun } from '../../src/features/search/explore/tally.js';
+import { type SeedTally, tallyRun } from '../../src/features/search/explore/tally.js';
 import { discardPooledProcesses } from '../../src/features/simulators/lockstep/pool.js';
 import { repeatRun } from '../../src/run/determinism.js';
 import { checkInSimulation } from '../../src/run/simulate-in-memory.js';
 import { locateStarterSystem } from '../support/examples/database-starters.js';
 import type { Campaign } from './campaign.js';
+import { tallyProblems } from './require-all-pass.js';
 import { SERVER_TRIALS } from './server-trials.js';
 import { inTempDir } from './temp-dir.js';
 
@@ -43,11 +44,7 @@ export const simulatedServersCampaign: Campaign = {
 
 async function runTrial(name: string, seed: number): Promise<SeedTally> {
   const because = await inTempDir(SERVER_TRIALS.get(name)!).finally(discardPooledProcesses);
-  return {
-    ...createSeedTally(),
-    runs: 1,
-    ...(because === undefined ? { pass: 1 } : { firstNonPass: { seed, because } }),
-  };
+  return tallyProblems(seed, 1, because === undefined ? [] : [because]);
 }
 
 async function runGenerated(name: string, seed: number): Promise<SeedTally> {

@@ -3,11 +3,10 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { createSeedTally } from '../../src/features/search/explore/tally.js';
 import { compiledEntry, PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { replaceInFile } from '../support/examples/copy-example.js';
 import type { Campaign } from './campaign.js';
-import { requireAllPass } from './require-all-pass.js';
+import { requireAllPass, tallyProblems } from './require-all-pass.js';
 import { inTempDir } from './temp-dir.js';
 
 interface StarterBug {
@@ -57,9 +56,8 @@ export const starterBugsCampaign: Campaign = {
   runSeed: (name) => (seed) =>
     inTempDir(async (folder) => {
       const { status, stdout, stderr } = runWithBug(folder, BUGS[name]);
-      const tally = { ...createSeedTally(), runs: 1 };
-      if (status === 1 && stdout.includes(BUGS[name].rule)) return { ...tally, pass: 1 };
-      return { ...tally, firstNonPass: { seed, because: `exit code ${status}\n${stdout}${stderr}` } };
+      const isFound = status === 1 && stdout.includes(BUGS[name].rule);
+      return tallyProblems(seed, 1, isFound ? [] : [`exit code ${status}\n${stdout}${stderr}`]);
     }),
   findProblems: requireAllPass,
 };

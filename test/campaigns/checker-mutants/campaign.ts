@@ -22,23 +22,29 @@ const MAX_SURVIVING_SHARE = 1 / 3;
 const MIN_SAMPLE = 30;
 const COSTLIEST_TESTS = 'test/contracts/checkers/variants.slow.test.ts';
 const PROPERTIES = Object.keys(PROPERTY_FOLDERS);
+/** This case tries one mutant without the slow tests, so its survivor does not count in the summary. */
+const FAST_TESTS = { name: 'mutual-exclusion with only its fast tests', property: 'mutual-exclusion' };
 
 /** A run is one mutant, and it passes if a test fails. The first seed chooses the sample, which more seeds extend. */
 export const checkerMutantsCampaign: Campaign = {
   description: 'the tests notice small changes to the checkers of the six named properties',
   seeds: 60,
   defaultJobs: 1,
-  shortCase: { name: 'mutual-exclusion', seeds: 1 },
-  cases: () => PROPERTIES,
+  shortCase: { name: FAST_TESTS.name, seeds: 1 },
+  cases: () => [...PROPERTIES, FAST_TESTS.name],
   /** Each property gets its share of the sites. Rounding the running total keeps the sum exact. */
   seedsFor(name, seeds) {
+    if (name === FAST_TESTS.name) return 1;
     const counts = PROPERTIES.map((property) => listSourceMutants(property).length);
     const seedsBefore = (position: number) => Math.round((seeds * sum(counts.slice(0, position))) / sum(counts));
     return Math.max(1, seedsBefore(PROPERTIES.indexOf(name) + 1) - seedsBefore(PROPERTIES.indexOf(name)));
   },
   async runRange(name, seed, count) {
-    const mutants = shuffleMutants(listSourceMutants(name), seed).slice(0, count);
-    const survivors = (await findSurvivors(mutants, selectPropertyTests(name))).map(formatSurvivor);
+    const hasSlowTests = name !== FAST_TESTS.name;
+    const property = hasSlowTests ? name : FAST_TESTS.property;
+    const mutants = shuffleMutants(listSourceMutants(property), seed).slice(0, count);
+    const tests = selectPropertyTests(property).filter(({ file }) => hasSlowTests || !file.endsWith('.slow.test.ts'));
+    const survivors = (await findSurvivors(mutants, tests)).map(formatSurvivor);
     // A sample takes minutes.
     process.stderr.write(survivors.map((survivor) => `survives: ${survivor}\n`).join(''));
     const tally = { ...createSeedTally(), runs: mutants.length, pass: mutants.length - survivors.length };
@@ -49,8 +55,9 @@ export const checkerMutantsCampaign: Campaign = {
   toleratedRules: () => [SURVIVED],
   findProblems: () => [],
   summarize(tallies) {
-    const runs = sum([...tallies.values()].map((tally) => tally.runs));
-    const survivors = [...tallies.values()].flatMap(({ rules }) => rules[SURVIVED]?.summary.split('\n') ?? []);
+    const counted = PROPERTIES.flatMap((property) => tallies.get(property) ?? []);
+    const runs = sum(counted.map((tally) => tally.runs));
+    const survivors = counted.flatMap(({ rules }) => rules[SURVIVED]?.summary.split('\n') ?? []);
     const heading = `${survivors.length} of ${runs} mutants survive`;
     return {
       figures: { [heading]: Object.fromEntries(survivors.map((survivor) => [survivor, ''])) },
@@ -65,6 +72,7 @@ async function findSurvivors(mutants: readonly SourceMutant[], selections: reado
   for (const isLast of [false, true]) {
     if (survivors.length === 0) break;
     const round = selections.filter(({ file }) => (file === COSTLIEST_TESTS) === isLast);
+    if (round.length === 0) continue;
     const outcomes: MutantOutcome[] = [];
     for await (const outcome of tryMutants(
       PACKAGE_ROOT,

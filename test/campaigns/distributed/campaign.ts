@@ -23,7 +23,7 @@ const MAX_SHRUNK_OPERATIONS = 10;
 
 /** A job can outrun its faults if the machine stalls this process. It is then repeated, and must be correct each time. */
 const MAX_ATTEMPTS = 4;
-/** With fewer seeds, a range takes less time than a fault, so the job may end before the later faults. */
+/** With fewer seeds, a range takes less time than a fault, so the job would end before the later faults. It gets only the first. */
 const MIN_SEEDS_FOR_EVERY_FAULT = 1000;
 
 /** The parts of `explore --json` that the campaign reads. */
@@ -39,7 +39,7 @@ export const distributedCampaign: Campaign = {
     'explore --workers prints the document of one process while workers, a clustered server and the coordinator are killed',
   seeds: 20_000,
   seedsFor: (name, seeds) => (name === PLANTED_BUG ? Math.min(seeds, MAX_PLANTED_SEEDS) : seeds),
-  shortCase: { name: 'mutex-ledger/reference-contention', seeds: 300 },
+  shortCase: { name: 'mutex-ledger/reference-contention', seeds: 100 },
   cases: () => [REFERENCE, PLANTED_BUG],
   runRange: (name, first, count) => inTempDir((folder) => runCase(name, first, count, folder)),
   findProblems: (name, { broken }) => Object.keys(broken).map((problem) => `${name}: ${problem}`),
@@ -64,17 +64,18 @@ async function runCase(name: string, first: number, count: number, folder: strin
   const problems = document.runs === count ? [] : [`only ${document.runs} of ${count} seeds ran`];
   const plan = planRanges({ firstSeed: first, seeds: count }, 'builtIn', document.covered.events / count);
 
+  const hasEveryFault = count >= MIN_SEEDS_FOR_EVERY_FAULT;
   for (let attempts = 1; problems.length === 0; attempts++) {
     // Both commands write to the same folder, so that their documents name the same files.
     rmSync(out, { recursive: true, force: true });
-    const { ended, faults, ...run } = await exploreWithFaults(args, plan);
+    const { ended, faults, ...run } = await exploreWithFaults(args, plan, hasEveryFault);
     tally.counts = { ...faults, attempts };
     problems.push(...run.problems);
     const difference = findDifference(ended.out, local.out);
     if (ended.code !== local.code) problems.push(`the exit code is ${ended.code}, not ${local.code}:\n${ended.err}`);
     if (difference !== undefined) problems.push(difference);
     const missed = Object.entries(faults).flatMap(([fault, times]) => (times === 0 ? fault : []));
-    if (count < MIN_SEEDS_FOR_EVERY_FAULT ? faults['worker kills'] > 0 : missed.length === 0) break;
+    if (hasEveryFault ? missed.length === 0 : faults['worker kills'] > 0) break;
     if (attempts === MAX_ATTEMPTS) problems.push(`there were no ${missed.join(' or ')} during the job`);
   }
 

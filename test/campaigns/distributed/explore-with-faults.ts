@@ -34,9 +34,14 @@ export interface FaultyExploration {
 /**
  * Runs `touchstone explore` on three workers and three clustered servers, while workers, a server and the coordinator are
  * killed with SIGKILL and restarted. `plan` times the faults, so it must resemble the plan that `args` leads to.
+ * Without `hasEveryFault`, there is one server and one worker, which is killed once.
  */
-export async function exploreWithFaults(args: readonly string[], plan: RangePlan): Promise<FaultyExploration> {
-  const servers = await startJetStream({ servers: 3 });
+export async function exploreWithFaults(
+  args: readonly string[],
+  plan: RangePlan,
+  hasEveryFault: boolean,
+): Promise<FaultyExploration> {
+  const servers = await startJetStream({ servers: hasEveryFault ? 3 : 1 });
   const changed = createCondition();
   const fleet = createFleet(servers.urls, args, changed.notify);
   let isStuck = false;
@@ -50,10 +55,17 @@ export async function exploreWithFaults(args: readonly string[], plan: RangePlan
       stuckTimer.refresh();
       changed.notify();
     });
-    await Promise.all(Array.from({ length: WORKERS }, () => fleet.startWorker().waitFor(/Waiting for jobs/)));
+    await Promise.all(
+      Array.from({ length: hasEveryFault ? WORKERS : 1 }, () => fleet.startWorker().waitFor(/Waiting for jobs/)),
+    );
     fleet.startCoordinator();
     const injected: { name: string; position: number }[] = [];
-    for (const { at, name, inject } of planFaults(plan, servers, fleet)) {
+    const oneKill: ClusterFault = {
+      at: AT.firstWorkerKill,
+      name: 'worker kills',
+      inject: () => fleet.replaceWorker(0),
+    };
+    for (const { at, name, inject } of hasEveryFault ? planFaults(plan, servers, fleet) : [oneKill]) {
       await changed.until(() => isOver() || (queue.position >= at * countRanges(plan) && fleet.serving.length > 0));
       if (isOver()) break;
       await inject(queue.jobId!);

@@ -47,7 +47,7 @@ const CASES = new Map(listCases());
 export const stacksCampaign: Campaign = {
   description: 'a shop in each stack passes on both hosts, and fails with a race or with a lost or repeated job',
   seeds: 1,
-  shortCase: { name: 'php-fpm with the bug "race" in simulation', seeds: 1 },
+  shortCase: { name: 'php-default in simulation', seeds: 1 },
   cases: () => [...CASES.keys()],
   runSeed: (name) => async (seed) => tallyProblems(seed, 1, await inTempDir((copy) => tryCase(CASES.get(name)!, copy))),
   findProblems: requireAllPass,

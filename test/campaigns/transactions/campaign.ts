@@ -52,7 +52,7 @@ const CASES: Readonly<Record<string, (seed: number) => SeedTally>> = {
 export const transactionsCampaign: Campaign = {
   description: `every level matches brute force on ${TINY_HISTORIES_PER_SEED * MODELS.length} tiny histories per seed, accepts correct databases, and proves its verdicts`,
   seeds: 1000,
-  shortCase: { name: 'long-fork append', seeds: 2 },
+  shortCase: { name: 'long-fork append', seeds: 1 },
   cases: () => Object.keys(CASES),
   runSeed: (name) => CASES[name]!,
   findProblems(name, { runs, rules, broken: problems, undecided }) {
