@@ -84,7 +84,8 @@ describe.each(Object.keys(SYSTEMS).filter((name) => courseOf(SYSTEMS[name]!)?.pr
   });
 
   const inputs = readdirSync(goldenFolder(name)).filter((file) => !file.endsWith('.out'));
-  test.each(inputs)('loading %s prints the same as running the file', async (file) => {
+  const [file] = inputs.sort();
+  test(`loading ${file} prints the same as running the file`, async () => {
     const prompt = courseOf(SYSTEMS[name]!)!.prompt;
     const actions = prompt
       .open(prompt.defaultDeployment)

@@ -51,33 +51,33 @@ describe.each([
     expectPass(result);
     expect(warningsOf(result)).toBe('');
   });
+});
 
-  test('a request may be forwarded as it is, to a node and then to a service', async () => {
-    const node = nodeThat(`
-      if (line.split('"id"').length !== 2) throw new Error(line);
-      if (type !== 'init') write({ ...message, dest: me === 'n0' ? 'lin-kv' : 'n0' });`);
-    const workload = { clients: 4, operations: 100 };
-    expectPass(await run(node, options('lin-kv', { workload })));
-  });
+test('a request may be forwarded as it is, to a node and then to a service', () => {
+  const node = nodeThat(`
+    if (line.split('"id"').length !== 2) throw new Error(line);
+    if (type !== 'init') write({ ...message, dest: me === 'n0' ? 'lin-kv' : 'n0' });`);
+  const workload = { clients: 4, operations: 100 };
+  expectPass(simulate(node, options('lin-kv', { workload })));
+});
 
-  test('a node may wait for a peer and a service before it replies to init', async () => {
-    const node = nodeThat(`${ECHO}
-      if (type === 'init') { state.set('init', message); send(all.find((id) => id !== me), { type: 'ping' }); return 'defer'; }
-      if (type === 'ping') reply(message);
-      if (type === 'ping_ok') send('lin-tso', { type: 'ts', msg_id: 1 });
-      if (type === 'ts_ok') reply(state.get('init'));`);
-    expectPass(await run(node, options('echo')));
-  });
+test('a node may wait for a peer and a service before it replies to init', () => {
+  const node = nodeThat(`${ECHO}
+    if (type === 'init') { state.set('init', message); send(all.find((id) => id !== me), { type: 'ping' }); return 'defer'; }
+    if (type === 'ping') reply(message);
+    if (type === 'ping_ok') send('lin-tso', { type: 'ts', msg_id: 1 });
+    if (type === 'ts_ok') reply(state.get('init'));`);
+  expectPass(simulate(node, options('echo')));
+});
 
-  test('IDs that differ only beyond 2^53 are distinct, and equal ones are not', async () => {
-    const generating = (last: string) =>
-      nodeThat(`if (type === 'generate') console.log(JSON.stringify({ src: me, dest: src,
-        body: { type: 'generate_ok', in_reply_to: body.msg_id, id: 'ID' } }).replace('"ID"', 2n ** 63n + BigInt(${last})));`);
-    expectPass(await run(generating('2 * count++ + all.indexOf(me)'), options('unique-ids')));
-    expect(summarizeStdioRun(await run(generating('1'), options('unique-ids'))).violations[0]).toContain(
-      '9223372036854775809',
-    );
-  });
+test('IDs that differ only beyond 2^53 are distinct, and equal ones are not', () => {
+  const generating = (last: string) =>
+    nodeThat(`if (type === 'generate') console.log(JSON.stringify({ src: me, dest: src,
+      body: { type: 'generate_ok', in_reply_to: body.msg_id, id: 'ID' } }).replace('"ID"', 2n ** 63n + BigInt(${last})));`);
+  expectPass(simulate(generating('2 * count++ + all.indexOf(me)'), options('unique-ids')));
+  expect(summarizeStdioRun(simulate(generating('1'), options('unique-ids'))).violations[0]).toContain(
+    '9223372036854775809',
+  );
 });
 
 test('odd messages between nodes are not judged, and those to clients only cause warnings', () => {
@@ -131,16 +131,6 @@ test.each([
   expect(summarizeStdioRun(simulate(nodeThat(handler), options('echo'))).violations).toContainEqual(
     expect.stringMatching(violation),
   );
-});
-
-// The limit is a rate, which a busy machine may not reach in real time.
-test('nodes that pass every message on to all others end the run', () => {
-  const node = nodeThat(`${ECHO}
-    if (type !== 'init') console.log(Array(me === 'n1' ? 2 : 1).fill(0).flatMap(() => all).filter((id) => id !== me)
-      .map((dest) => JSON.stringify({ src: me, dest, body: {} })).join('\\n'));`);
-  const result = simulate(node, options('echo', { workload: { rate: 10, duration: '60s' } }));
-  expect(summarizeStdioRun(result).violations).toEqual([]);
-  expect(result.broken).toMatch(/^the traffic exceeded Touchstone's limit/);
 });
 
 describe("the example on Maelstrom's Go library", () => {

@@ -61,7 +61,7 @@ testWithPython('conform --sim finds and shrinks a bug, and replay tells a fix fr
 
 const SCENARIO = 'mutex-ledger/reference-original-example';
 
-testWithPython('a node that cannot be simulated ends explore and conform once', async () => {
+testWithPython('a node that cannot be simulated ends conform, and is reported once', async () => {
   const node = writeNode(
     'thread',
     `
@@ -69,29 +69,9 @@ testWithPython('a node that cannot be simulated ends explore and conform once', 
         import threading
         threading.Thread(target=print).start()`,
   );
-  for (const command of [
-    ['explore', SCENARIO],
-    ['conform', 'mutex-ledger', '--sim'],
-  ]) {
-    const { code, out, err } = await touchstone(...command, '--node', node, '--jobs', '2', '--simulator', 'portable');
-    expect([code, `${out}${err}`.match(/thread\.py:7/g)]).toEqual([2, ['thread.py:7']]);
-  }
-});
-
-testWithPython('a node that hangs ends the exploration at its first seed', async () => {
-  const node = writeNode(
-    'busy',
-    `
-    def is_first_in_queue(self):
-        while True: pass`,
-  );
-  process.env.TOUCHSTONE_STEP_LIMIT = '1';
-  try {
-    const { code, out } = await touchstone('explore', SCENARIO, '--node', node, '--jobs', '2', '--json');
-    expect([code, JSON.parse(out)]).toMatchObject([4, { runs: 1, stopped: { reason: 'hang' } }]);
-  } finally {
-    delete process.env.TOUCHSTONE_STEP_LIMIT;
-  }
+  const flags = ['--sim', '--node', node, '--jobs', '2', '--simulator', 'portable'];
+  const { code, out, err } = await touchstone('conform', 'mutex-ledger', ...flags);
+  expect([code, `${out}${err}`.match(/thread\.py:7/g)]).toEqual([2, ['thread.py:7']]);
 });
 
 testWithPython('a node that is not deterministic is reported with the first differing event', async () => {

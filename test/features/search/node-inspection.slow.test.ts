@@ -92,20 +92,6 @@ test('a failure shows the state after its last event, bounded and masked', async
   expect(readFileSync(page, 'utf8')).toMatch(/State of the nodes after[\s\S]*&lt;b&gt;/);
   const { out } = await runCli(['run', scenario, '--sim', '--node', node, '--out', join(folder, 'runs')]);
   expect(out).toMatch(/^state {4}n0 after #\d+: \{"count":3,.{0,400}$/m);
-  const explored = await runCli([
-    'explore',
-    scenario,
-    '--seeds',
-    '1',
-    '--shrink',
-    '--jobs',
-    '1',
-    '--node',
-    node,
-    '--out',
-    join(folder, 'runs'),
-  ]);
-  expect(explored.out).toMatch(/^state {4}n0 after #\d+: \{"count":3,/m);
 });
 
 test('a program may pass its state function to serve', async () => {

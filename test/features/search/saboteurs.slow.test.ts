@@ -9,10 +9,11 @@ const BEHAVIORS = ['is correct', ...Object.keys(RECOVERY_SABOTEURS)];
 const SEEDS_TO_PASS = 6;
 const FACTORS = [1, 10, 100];
 
-/** Each behavior has two time scales, and each system has all three. */
+/** The behaviors take turns in their system and their time scale. */
 const cells = SEARCH_CELLS.filter(({ system, behavior, factor }) => {
-  const [row, column] = [BEHAVIORS.indexOf(behavior), SYSTEMS.indexOf(system)];
-  return row >= 0 && column >= 0 && factor === FACTORS[(row + 2 * column) % FACTORS.length];
+  const row = BEHAVIORS.indexOf(behavior);
+  const column = (row + 1) % SYSTEMS.length;
+  return row >= 0 && system === SYSTEMS[column] && factor === FACTORS[(row + 2 * column) % FACTORS.length];
 });
 
 for (const cell of cells)

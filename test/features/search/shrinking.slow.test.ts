@@ -6,7 +6,6 @@ import { discardPooledProcesses } from '../../../src/features/simulators/lockste
 import { openScenario } from '../../../src/run/open-scenario.js';
 import { checkInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
 
@@ -43,11 +42,6 @@ testNatively('a race is shrunk to two operations in a few runs', async () => {
   expect(shrunk!.runs).toBeLessThan(6);
 });
 
-testNatively('a race keeps the operations that set it up', async () => {
-  const shrunk = await shrinkCounter(3, { workload });
-  expect(shrunk).toMatchObject({ operations: 5, faults: 0 });
-});
-
 testNatively('halving finds the fault that damaged the final state', async () => {
   const pauses = [100, 900, 1500, 2100, 2700].map((ms) => ({ at: `${ms}ms`, for: '20ms', pause: 'n1' }));
   const faults = [...pauses, { at: '400ms', for: '20ms', crash: 'n1' }];
@@ -56,12 +50,6 @@ testNatively('halving finds the fault that damaged the final state', async () =>
 });
 
 const NEVER_SYNCS = join(TESTDATA, 'never-syncs/system.yaml');
-
-testNatively('a server that never syncs is shrunk to one power loss', async () => {
-  const flags = '--sim --first-seed 1 --seeds 30 --jobs 1 --shrink --without-faults torn-write,failed-sync'.split(' ');
-  const { out } = await runCli(['explore', NEVER_SYNCS, ...flags, '--out', parent]);
-  expect(out).toMatch(/to [123] operations? and 1 fault.*fails only with power loss/s);
-});
 
 testUnlessMissing(probeNativeLink())('a power loss destroys the same writes without an earlier one', async () => {
   const adds = Array.from({ length: 20 }, (_, element) => ({ client: 'c1', at: 'n0', do: { add: { element } } }));

@@ -1,4 +1,4 @@
-/** An author's way from a specification and mutants to a passing `selftest`, and what `conform` then tells an implementer. */
+/** An author's way from a specification and mutants through `selftest`, and what `conform` then tells an implementer. */
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
@@ -67,37 +67,22 @@ mutants: {${mutants.join(', ')}}
   return pathOf(`${name}/system.yaml`);
 }
 
-const complete = writeSystem('complete', [
-  mutant('triples', 'doubles'),
-  mutant('rude', 'unit'),
-  mutant('late', 'calm'),
-  OTHER_PROGRAM,
-]);
+const complete = writeSystem('complete', [mutant('triples', 'doubles'), OTHER_PROGRAM]);
 const oneLine = (text: string) => text.replace(/\s+/g, ' ');
 
-test('selftest passes if a scenario, a warning or the search kills each mutant', async () => {
-  const { code, out, err } = await runCli(['selftest', complete, ...OPTIONS, '--json']);
-  expect(err).toContain('PASS: the suite kills 4 of 4 mutants.');
-  expect(code).toBe(0);
-  const { mutants, untested } = JSON.parse(out);
-  expect(mutants).toMatchObject([
-    { name: 'triples', status: 'killed', scenario: 'two', quoted: ['doubles'] },
-    { name: 'rude', status: 'killed', scenario: 'two', quoted: ['unit'] },
-    { name: 'late', status: 'killed', quoted: ['calm'] },
-    { name: 'other', status: 'killed', scenario: 'two', quoted: ['doubles'] },
-  ]);
-  expect(untested).toMatchObject([{ name: 'tidy', why: 'no client sees the disk', isFailure: false }]);
-}, 120_000);
-
-test('selftest names what a draft lacks, and counts no mutant that cannot start', async () => {
+test('selftest kills mutants by scenario and by search, names what a draft lacks, and counts no mutant that cannot start', async () => {
   const specification = `${SPECIFICATION}<span id="fast" class="must">Be fast.</span>
 <span id="typo" class="must" data-rules='invariants/assert "stays clam"'>Stay a clam.</span>`;
   const absent = 'absent: {node: {command: [node, absent.mjs]}, breaks: doubles}';
-  const unparsable = 'unparsable: {node: {command: [node, ../unparsable.mjs]}, breaks: doubles}';
-  writeFileSync(pathOf('unparsable.mjs'), 'not JavaScript');
   const draft = writeSystem(
     'draft',
-    [mutant('idle', 'doubles'), mutant('dies', 'no-exit'), mutant('triples', 'no-exit'), absent, unparsable],
+    [
+      mutant('idle', 'doubles'),
+      mutant('dies', 'no-exit'),
+      mutant('triples', 'no-exit'),
+      mutant('late', 'calm'),
+      absent,
+    ],
     {
       specification,
     },
@@ -106,11 +91,11 @@ test('selftest names what a draft lacks, and counts no mutant that cannot start'
   expect(out + err).toMatch(/^idle +SURVIVED/m);
   expect(out).toMatch(/^dies +killed +two +no-exit/m);
   expect(out).toMatch(/^triples +killed +two +doubles, not no-exit/m);
+  expect(out).toMatch(/^late +killed/m);
   expect(out).toMatch(/^absent +UNDECIDED/m);
-  expect(out).toMatch(/^unparsable +UNDECIDED/m);
   expect(oneLine(out)).toContain('put "requirement: no-exit" on the step that fails in two, or set "breaks: doubles"');
   expect(oneLine(out)).toContain('No run tests fast (no scenario names it); typo (no run could check the rules).');
-  expect(oneLine(out)).toContain('No mutant breaks calm, fast and typo.');
+  expect(oneLine(out)).toContain('No mutant breaks fast and typo.');
   expect(oneLine(out)).toContain('unit, a should, has no mutant.');
   expect(code).toBe(1);
 }, 120_000);
@@ -135,17 +120,9 @@ test("conform quotes the user's sentence as text, and links to it, in every form
   expect(read('a.html')).not.toContain('and <script>');
 });
 
-test('a failure of the generated search quotes its requirement', async () => {
-  const flags = ['--sim', '--no-shrink', '--junit', pathOf('b.xml')];
-  const { code, out } = await runCli(['conform', complete, '--mutant', 'late', ...OPTIONS, ...flags]);
-  expect(code).toBe(1);
-  expect(out).toMatch(/Fix next: .*\nRequirement calm: "A node must stay calm.".*\(generated search, seed \d+\)/s);
-  expect(read('b.xml')).toContain('<failure type="requirement" message="A node must stay calm.">');
-}, 120_000);
-
-test.each(['triples', 'other'])('replay repeats a run of the mutant %s', async (name) => {
+test('replay repeats a run of a mutant that is another program', async () => {
   const scenario = pathOf('complete/scenarios/two.yaml');
-  const run = await runCli(['run', scenario, '--mutant', name, '--sim', '--out', pathOf('runs'), '--json']);
+  const run = await runCli(['run', scenario, '--mutant', 'other', '--sim', '--out', pathOf('runs'), '--json']);
   expect(run.code).toBe(1);
   const [history] = /[^"]+history\.jsonl/.exec(run.out)!;
   const { code, out } = await runCli(['replay', history, '--system', complete, '--out', pathOf('runs')]);

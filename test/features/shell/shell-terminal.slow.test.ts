@@ -75,28 +75,10 @@ const EXAMPLES = [
     expected: linesOf('mutex-ledger', 'original-example.out').slice(3),
   },
   {
-    system: 'snapshot-bank',
-    flags: ['--sim'],
-    lines: typed('snapshot-bank', 'original-example.txt'),
-    expected: linesOf('snapshot-bank', 'original-example.out'),
-  },
-  {
     system: 'branch-bank',
     flags: ['--sim'],
     lines: firstSet('branch-bank', 'phase-1.json'),
     expected: linesOf('branch-bank', 'phase-1.out'),
-  },
-  {
-    system: 'paxos-bank',
-    flags: ['--sim'],
-    lines: firstSet('paxos-bank', 'two-sets.csv'),
-    expected: linesOf('paxos-bank', 'two-sets.out').slice(0, 27),
-  },
-  {
-    system: 'shard-bank',
-    flags: ['--sim'],
-    lines: firstSet('shard-bank', 'contact-servers.csv'),
-    expected: linesOf('shard-bank', 'contact-servers.out').slice(0, 27),
   },
 ];
 

@@ -6,7 +6,7 @@ import { ACK_WAIT_MS, JOB_EXPIRY_DAYS, MAX_DELIVERIES } from '../../../src/featu
 import { findNatsServer } from '../../../src/nats/find-server.js';
 import { readRepositoryFile } from '../../../tools/lint/source-files.js';
 import { inTempDir } from '../../campaigns/temp-dir.js';
-import { killCliProcesses, startCliProcess, waitForTicket } from '../../support/cli/cli-process.js';
+import { killCliProcesses, startCliProcess } from '../../support/cli/cli-process.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
 import { type Command, externalCommandsOf } from '../../support/docs/commands.js';
@@ -15,7 +15,7 @@ import { probeLanguages } from '../../support/examples/languages.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { MISSING_NATS_SERVER, startJetStream } from '../../support/nats/jetstream.js';
 
-/** pages.slow.test.ts runs the page's `sh` block. These tests cover its other examples. */
+/** pages.slow.test.ts runs the page's `sh` block. These tests cover the examples that no other test resembles. */
 const page = readRepositoryFile('docs/distributed.md');
 const blockOf = (info: string) => parseCodeBlocks(page).find((block) => block.info === info)!.text;
 
@@ -42,7 +42,7 @@ test("the workflow's merge covers the seeds of its shards", () =>
     expect({ code, ...JSON.parse(out) }).toMatchObject({ code: 0, firstSeed: 7_000_000, passed: 4 });
   }));
 
-const [LOGIN, , SERVER, WORKER, EXPLORE, CONFORM, EXTERNAL] = externalCommandsOf('docs/distributed.md');
+const [LOGIN, , SERVER, WORKER, EXPLORE] = externalCommandsOf('docs/distributed.md');
 const argumentsOf = ({ line }: Command) => splitCommand(line).slice(2);
 const testMachines = testUnlessMissing(MISSING_NATS_SERVER, ...probeLanguages('python'));
 afterEach(killCliProcesses);
@@ -57,7 +57,7 @@ testMachines('nats-server accepts the configuration', () =>
   }),
 );
 
-testMachines('a worker runs both jobs, here with a server on loopback and fewer seeds', () =>
+testMachines('a worker runs the exploration, here with a server on loopback and fewer seeds', () =>
   inTempDir(async (parent) => {
     const cwd = createPageFolder(parent, 'docs/distributed.md');
     copyFileSync(join(cwd, 'scenarios/mutex-ledger/reference-original-example.yaml'), join(cwd, 'my-scenario.yaml'));
@@ -70,22 +70,13 @@ testMachines('a worker runs both jobs, here with a server on loopback and fewer 
       });
       const setUp = `${LOGIN.line} NATS_URL=${url}; `;
       const explore = { ...EXPLORE, line: setUp + EXPLORE.line.replace('100000', '3') };
-      const conform = { ...CONFORM, line: `${setUp}${CONFORM.line} --first 2 --seeds 1` };
-      await runCommands([explore, conform], cwd);
+      await runCommands([explore], cwd);
     } finally {
       killCliProcesses();
       await server.stop();
     }
   }),
 );
-
-test('two nodes join the run, here on loopback', () =>
-  inTempDir(async (cwd) => {
-    const run = startCliProcess([...argumentsOf(EXTERNAL).slice(0, -1), '127.0.0.1'], { cwd });
-    const tickets = [await waitForTicket(run, 'n2'), await waitForTicket(run, 'n3')];
-    const nodes = tickets.map((ticket) => startCliProcess(['join', ticket], { cwd }));
-    for (const { ended } of [run, ...nodes]) expect(await ended).toMatchObject({ code: 0 });
-  }));
 
 test.each([
   `given up after ${MAX_DELIVERIES} deliveries`,

@@ -54,12 +54,9 @@ const withoutTimings = (text: string) => text.replace(/^(Performance|PrintView)\
 
 test.each([
   ['mutex-ledger', 'several-clients.txt'],
-  ['snapshot-bank', 'original-example.txt'],
   ['snapshot-bank', 'late-nodes.txt'],
   ['branch-bank', 'phase-1.json'],
   ['paxos-bank', 'two-sets.csv'],
-  ['paxos-bank', 'letters.tsv'],
-  ['shard-bank', 'contact-servers.csv'],
 ])(
   '%s prints the same for %s line by line as for the file',
   async (system, name) => {

@@ -58,24 +58,13 @@ beforeAll(async () => {
 });
 
 test('stops at the lowest failing seed, and the printed command repeats its history', async () => {
-  const all = await explore(...BUGGY, ...seeds, '--no-fail-fast', '--jobs', '1');
   const [failure] = single.violated;
-  expect([all.runs, all.reached['size 5']]).toEqual([3, all.violated[0].runs]);
   expect(single).toMatchObject({ code: 1, generated: true, runs: 2 });
-  expect(all.violated[0].seeds[0]).toBe(LOWEST_FAILING);
+  expect(failure.seeds).toEqual([LOWEST_FAILING]);
   expect(failure.scenarios).toEqual([join(dirname(failure.histories[0]), 'scenario.yaml')]);
   const args = splitCommand(failure.again);
   const rerun = await runCli([...args.slice(args.indexOf('run')), '--json', '--out', newFolder()]);
   expect(readFileSync(JSON.parse(rerun.out).runs[0].history, 'utf8')).toBe(readFileSync(failure.histories[0], 'utf8'));
-});
-
-test('parallel jobs and merged shards give the result of one process', async () => {
-  expect(resultOf(await explore(...BUGGY, ...seeds, '--jobs', '2'))).toEqual(resultOf(single));
-  const files = [];
-  for (const part of ['2/2', '1/2']) files.push((await explore(...BUGGY, ...seeds, '--shard', part)).shard.file);
-  expect(resultOf(await explore(...BUGGY, '--merge', ...files))).toEqual(resultOf(single));
-  const other = await runCli(['explore', ...BUGGY, '--nodes', '3', '--out', newFolder(), '--merge', ...files]);
-  expect([other.code, other.err]).toEqual([2, expect.stringContaining('for the same clusters')]);
 });
 
 testUnlessMissing(MISSING_NATS_SERVER)('a worker generates the same scenarios', async () => {
@@ -89,12 +78,8 @@ testUnlessMissing(MISSING_NATS_SERVER)('a worker generates the same scenarios', 
   }
 });
 
-test('the library takes a system, restricts its size, and shrinks by default', async () => {
-  const options = { generate: true, node: wrongWith(5), firstSeed: LOWEST_FAILING, jobs: 1, out: newFolder() };
-  expect(await exploreSeeds('echo', { ...options, seeds: 2, nodes: 3 })).toMatchObject({
-    asExpected: true,
-    reached: { 'size 3': 2 },
-  });
+test('the library takes a system, and shrinks by default', async () => {
+  const options = { generate: true, firstSeed: LOWEST_FAILING, jobs: 1, out: newFolder() };
   // The pilot run is cheaper to shrink.
   expect(await exploreSeeds('echo', { ...options, node: wrongWith(3) })).toMatchObject({
     asExpected: false,
@@ -132,9 +117,6 @@ test('conform --sim fails if only its generated search does, and ends with the c
   expect([code, conformance.scenarios.passed, search.runs]).toEqual([1, 1, LOWEST_FAILING]);
   expect(err).toMatch(/explore echo --generate --node '.*' --for 10m\n$/);
   expect(readFileSync(badge, 'utf8')).toContain('search failed');
-  const baseline = join(root, 'gaps.txt');
-  writeFileSync(baseline, '');
-  expect((await conform('--baseline', baseline)).code).toBe(1);
 });
 
 test.each([

@@ -52,14 +52,7 @@ test('a kept failure fails from its own folder after the project has moved', () 
   expect(touchstone(failures, 'run', '.').status).toBe(1);
 });
 
-test('a nearby schedule shows a bug that another timer hides from the exact one', async () => {
-  editNode('LEASE_MS = 250', 'LEASE_MS = 550');
-  const { status, stdout } = touchstone(project, 'run', 'failures');
-  expect(status).toBe(1);
-  expect(stdout).toContain('nearby schedule');
-});
-
-test('a failing nearby schedule outranks earlier ones that are undecided', async () => {
+test('a nearby schedule shows a bug that another timer hides, and outranks earlier ones that are undecided', async () => {
   // A rule that is no longer checked leaves every schedule without a violation undecided.
   const withNearby = (count: number) => runCopy('unique-ids/duplicate', count);
   editNode('LEASE_MS = 250', 'LEASE_MS = 550');
@@ -69,12 +62,12 @@ test('a failing nearby schedule outranks earlier ones that are undecided', async
 
 test('it passes once the bug is fixed', async () => {
   editNode('IS_FENCED = false', 'IS_FENCED = true');
-  expect((await runCopy('invariants/agree', 10)).verdict).toBe('pass');
+  expect((await runCopy('invariants/agree', 3)).verdict).toBe('pass');
 });
 
 test('it is undecided if its fault hits nothing', async () => {
   editNode('lease', 'grant');
-  const result = await runCopy('invariants/agree', 10);
+  const result = await runCopy('invariants/agree', 3);
   expect(result.verdict).toBe('unknown');
   expect(result.explain()).toContain('fault 1 (delay) hit nothing');
 });

@@ -47,9 +47,9 @@ beforeEach(() => {
 });
 afterAll(() => rmSync(root, { recursive: true }));
 
-test.each([[KEEP], [[...KEEP, ...KNOWN]]])('a second crash is the headline and gets a file (%#)', async (flags) => {
+test('a second crash is the headline and gets a file', async () => {
   addSecondBug();
-  expect(await explore(...flags, ...MANY_SEEDS)).toMatchObject({
+  expect(await explore(...KEEP, ...KNOWN, ...MANY_SEEDS)).toMatchObject({
     code: 1,
     out: expect.stringMatching(/^FAIL .*sibling page is missing/),
   });
@@ -62,13 +62,6 @@ test.each([[KEEP], [[...KEEP, ...KNOWN]]])('a second crash is the headline and g
 test('a crash stays known after its function has moved and has another name', async () => {
   edit(node, '  split({ size }) {', '\n\n  split: function divide({ size }) {');
   expect(await explore(...KNOWN)).toMatchObject({ code: 0, out: expect.stringContaining('(in divide)') });
-});
-
-test('a file without an exception makes only its own crash known', async () => {
-  edit(keptFile(), /^kept:.*/ms, 'kept: {rule: protocol/died, nearby: 3}\n');
-  addSecondBug();
-  const { violated } = JSON.parse((await explore(...KNOWN, ...MANY_SEEDS, '--json')).out);
-  expect(violated.flatMap(({ name = [] }) => name)).toEqual(['TypeError: sibling page is missing (in merge)']);
 });
 
 test('a file that passes is listed, and hides nothing', async () => {

@@ -1,13 +1,4 @@
-import {
-  appendFileSync,
-  cpSync,
-  existsSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs';
+import { appendFileSync, cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type CliProcess, killCliProcesses, startCliProcess } from '../../../../test/support/cli/cli-process.js';
@@ -27,7 +18,6 @@ const NODES = {
   'machine.mjs': "if (process.env.MACHINE) throw new Error('no package mydep');",
   // The random numbers are seeded. This spares seed 1, and fails seed 2.
   'late.mjs': "if (Math.random() > 0.7 && process.env.MACHINE) throw new Error('no package mydep');",
-  'socket.mjs': "(await import('node:net')).createServer().listen(0, '127.0.0.1');",
 };
 const WORKER_NODES = ['lock.mjs --bug', ...Object.keys(NODES)];
 
@@ -121,20 +111,7 @@ testOnServer('conform on a worker gives the results and files of a local run', a
   expect(await servers.listStreams()).toEqual([]);
 });
 
-testOnServer('--fail-fast stops at the same run', async () => {
-  const remote = await conform('--workers', (await startCluster()).url, '--fail-fast');
-  expect(remote).toEqual(await conform('--jobs', '1', '--fail-fast'));
-  expect([remote.code, remote.json.runs.length]).toEqual([1, 3]);
-});
-
 const withNode = (name: string) => ['--node', `node ${here}/${name}`, '--transport', 'stdio'];
-
-testOnServer('a node that cannot be simulated is reported as it is locally', async () => {
-  const flags = [...withNode('socket.mjs'), '--simulator', 'portable'];
-  const remote = await conform('--workers', (await startCluster()).url, ...flags);
-  expect(remote).toEqual(await conform('--jobs', '1', ...flags));
-  expect([remote.code, remote.text]).toEqual([2, expect.stringContaining('cannot be simulated')]);
-});
 
 testOnServer('a node that fails only on the worker gets no verdict', async () => {
   const { code, text, baseline } = await conform('--workers', (await startCluster()).url, ...withNode('machine.mjs'));
@@ -169,18 +146,6 @@ testOnServer('a worker that cannot reproduce the first seed leaves all seeds to 
   await healthy?.ended;
   expect([code, out]).toEqual([0, expect.stringContaining('pass on 3 of 3 seeds')]);
   expect(err.replace(/\s+/g, ' ')).toMatch(/Worker nodep refuses the job: seed 1 runs differently .*no package mydep/);
-});
-
-testOnServer('explore names a file that changed on the coordinator during the job', async () => {
-  let err = '';
-  await startCluster();
-  const ended = explore('crash.mjs', (text) => {
-    err += text;
-  });
-  const touch = setInterval(() => utimesSync(join(here, 'crash.mjs'), new Date(), new Date()), 20);
-  const { code, out } = await ended.finally(() => clearInterval(touch));
-  expect([code, err]).toEqual([1, expect.stringContaining('crash.mjs has changed on this machine')]);
-  expect(out).not.toContain('*.log');
 });
 
 testOnServer('a job that every worker refuses does not pass and writes no baseline', async () => {

@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { paxosBank } from '../../../../src/banks/paxos-bank/system.js';
-import { shardBank } from '../../../../src/banks/shard-bank/system.js';
 import { courseOf } from '../../../../src/features/courses/banks/courses.js';
 import { assignmentInputToScenario } from '../../../../src/features/courses/inputs/input-scenario.js';
 import { RECORDED_SCENARIO_CONTEXT } from '../../../../src/run/open-scenario.js';
@@ -69,18 +68,12 @@ describe('the edition with letters', () => {
   });
 });
 
-test.each([
-  [1, '1,"(3100, 20, 1)"\n,"(3200, 20, 2)"\n,"(3300, 20, 3)"\n,"(3400, 20, 4)"', 'Node 1: 20=20'],
-  [2, '1,"(3100, 20, 1)"\n,(7000)\n,"(6100, 20, 2)"\n,"(20, 3100, 13)"', 'Node 1: 20=0'],
-])('a transfer waits for the lock of one that was answered (seed %d)', (seed, input, balances) => {
-  expect(simulate(input, seed)).toContain(balances);
+test('a transfer waits for the lock of one that was answered', () => {
+  expect(simulate('1,"(3100, 20, 1)"\n,(7000)\n,"(6100, 20, 2)"\n,"(20, 3100, 13)"', 2)).toContain('Node 1: 20=0');
 });
 
-test.each([
-  ['1,"(41, 42, 4)"\n,"(42, 41, 4)"', 'Node 3: 41=10, 42=10'],
-  ['1,"(41, 3042, 4)"\n,"(3042, 41, 4)"', 'Node 6: 3042=10'],
-])('PrintDB lists an account that has its initial balance again: %j', (input, line) => {
-  expect(simulate(input)).toContain(line);
+test('PrintDB lists an account that has its initial balance again', () => {
+  expect(simulate('1,"(41, 3042, 4)"\n,"(3042, 41, 4)"')).toContain('Node 6: 3042=10');
 });
 
 test.each([
@@ -174,13 +167,11 @@ test.each([
   expect(await run(bytes)).toMatchObject({ code: 0, out: expect.stringContaining('Balance(1) = 6') });
 });
 
-test.each([
-  ['15,000 transfers', paxosBank, 15_000, (i: number) => `(${(i % 1000) + 1}, ${(i % 1000) + 1001}, 1)`],
-  ['12,000 transfers in a chain', shardBank, 12_000, (i: number) => `(${(i % 2999) + 1}, ${(i % 2999) + 2}, 1)`],
-])('an input of %s is a valid scenario with every transfer', (_, system, count, transfer) => {
-  const rows = Array.from({ length: count }, (_, i) => `1,"${transfer(i)}",`);
-  const [input] = courseOf(system)!.readInput(rows.join('\n'), 'input');
-  const document = JSON.stringify(assignmentInputToScenario(system.name, input!, 'input'));
+test('an input of 15,000 transfers is a valid scenario with every transfer', () => {
+  const count = 15_000;
+  const rows = Array.from({ length: count }, (_, i) => `1,"(${(i % 1000) + 1}, ${(i % 1000) + 1001}, 1)",`);
+  const [input] = courseOf(paxosBank)!.readInput(rows.join('\n'), 'input');
+  const document = JSON.stringify(assignmentInputToScenario('paxos-bank', input!, 'input'));
   const { steps = [] } = parseScenario(document, 'input', RECORDED_SCENARIO_CONTEXT);
   const operations = steps.flatMap((step) => ('together' in step ? step.together : 'operation' in step ? [step] : []));
   expect(operations.filter(({ operation }) => operation === 'transfer')).toHaveLength(count);

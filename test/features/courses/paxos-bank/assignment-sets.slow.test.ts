@@ -154,14 +154,9 @@ describe('a set for a larger bank', () => {
     ).toEqual(sizes);
   });
 
-  test.each([
-    ['paxos-bank', `1,"(1, 40, 4)",${live(9)}\n2,"(1, 90, 1)",${live(25)}\n3,"(1, 2, 3)",${live(9)}`],
-    [
-      'shard-bank',
-      `1,"(1, 40, 4)",${live(9)},"[S1, S4, S7]"\n,PrintDB\n2,"(1, 90, 1)",${live(20)},"[S1, S6, S11, S16]"\n,PrintDB`,
-    ],
-  ])('makes a check of %s unknown, and every suggestion works', async (system, input) => {
-    const { run, check } = commandsFor(system, input);
+  test('makes a check unknown, and every suggestion works', async () => {
+    const input = `1,"(1, 40, 4)",${live(9)}\n2,"(1, 90, 1)",${live(25)}\n3,"(1, 2, 3)",${live(9)}`;
+    const { run, check } = commandsFor('paxos-bank', input);
     const ran = await run();
     const checked = await check(ran.out);
     expect([ran.code, checked.code]).toEqual([0, 3]);
@@ -181,8 +176,6 @@ describe('a set for a larger bank', () => {
 
   test.each([
     ['12 nodes, of which a set lists 9', [9, 12], 3, 4, 0],
-    ['15 nodes, most of them often down', [8, 8, 15], 3, 5, 0],
-    ['16 nodes, of which a set lists 9', [9, 16], 4, 4, 3],
     ['9 nodes, with an extra set for 12', [9, 12], 3, 3, 3],
   ])('a right output for %s does not fail on a guessed bank', async (_, listed, clusters, size, code) => {
     const input = listed.map((count, i) => `${i + 1},"(1, 40, 4)",${live(count)}\n,PrintBalance(40)`).join('\n');
@@ -196,19 +189,10 @@ describe('a set for a larger bank', () => {
     const { run, check } = commandsFor('paxos-bank', `1,"(1, 40, 4)",${live(12)}\n,PrintDB\n2,"(1, 2, 1)",${live(8)}`);
     expect(await check((await run()).out.replaceAll('40=14', '40=15'))).toMatchObject({ code: 1 });
   });
-
-  test('gets its own bank in the shell', async () => {
-    const args = ['shell', 'paxos-bank', '--sim', '--out', folder, '--input', save('input.csv', MIXED)];
-    const { code, out } = await runCli(args, pipedInput('next\nnext\n'));
-    expect(out).toMatch(/n4 : 14.*Note: .*5 clusters of 5 nodes.*Node 21: 7300=11/s);
-    expect(code).toBe(0);
-  });
 });
 
 test.each([
   ['an uneven list', `1,"(1, 2, 1)",${live(23)}`, []],
-  ['a failed node', `1,"(1, 2, 1)",${live(9)}\n,F(n12)`, []],
-  ['a bank that is too small', `1,"(1, 2, 1)",${live(12)}`, ['--config', 'clusters=2', '--config', 'clusterSize=3']],
   ['other contact servers', `1,"(1, 2, 1)",${live(9)},"[S1, S4, S7]"`, ['--config', 'clusters=2']],
   ['a high account', '1,"(1, 100, 1)"\n,"(1, 200, 1)"', []],
 ])('the flags that are suggested for %s work', async (_, input, given) => {

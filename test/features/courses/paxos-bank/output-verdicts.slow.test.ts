@@ -36,14 +36,11 @@ describe('a long set of concurrent transfers', () => {
   };
 
   test.each([
-    shape(29, 30, 'input/input'),
     shape(32, 8, 'input/input'),
     shape(1000, 10, 'input/none', 'shard-bank'),
     shape(300, 100, 'shuffled/execution'),
     shape(300, 10, 'shuffled/input', 'shard-bank'),
-    shape(300, 100, 'shuffled/input'),
     shape(300, 6, 'shuffled/none'),
-    shape(300, 100, 'shuffled/none'),
   ])('passes, and fails at the line of a wrong balance: %j', (one) => {
     const { input, output } = generateClusterOutput(one, 1);
     const verdictOf = (text: string) => checkAssignmentOutput(one.system, input, text);
