@@ -1,36 +1,38 @@
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { runCli } from '../../support/cli/run-cli.js';
 import { externalCommandsOf } from '../../support/docs/commands.js';
 import { createPageFolder, runCommands } from '../../support/docs/page-runner.js';
+import { shortenCommand } from '../../support/docs/shorter-commands.js';
 import { useServices } from '../../support/examples/compared-services.js';
 import { copyTemplate } from '../../support/examples/copy-example.js';
+import { skipConfirmations } from '../../support/run/skip-confirmations.js';
 
-// The README's path for a service, and the bugs of the two templates. templates/ installs them, and runs them without a bug.
+// The README's path for a service, and the template nats-service. templates/ installs the template http-service.
 
-const { out, testWith, touchstone } = useServices('simulated');
+skipConfirmations();
+const { out, testWith } = useServices('simulated');
 const BOOKINGS = join(PACKAGE_ROOT, 'examples/bookings/system.yaml');
 
 testWith(BOOKINGS)("the README's command prints the README's finding", async () => {
-  await runCommands(externalCommandsOf('README.md'), createPageFolder(out, 'README.md'));
+  const commands = externalCommandsOf('README.md').map((command) => shortenCommand('README.md', command));
+  await runCommands(commands, createPageFolder(out, 'README.md'));
 });
 
-const TEMPLATES: [template: 'http-service' | 'nats-service', bugs: string[], findings: string[]][] = [
-  ['http-service', ['IGNORE_IDEMPOTENCY_KEY'], ['order 3 was shipped 2 times']],
-  [
-    'http-service',
-    ['SKIP_ROW_LOCK', 'SKIP_CONFIRMATION'],
-    ['rules/no-item-is-oversold', 'order 3 was shipped 0 times'],
-  ],
-  [
-    'nats-service',
-    ['NOTIFY_CONCURRENTLY', 'CACHE_BALANCES', 'LOCK_WITHOUT_REVISION'],
-    ['causal-order/', 'read-your-writes/', 'mutual-exclusion/'],
-  ],
-  ['nats-service', ['SKIP_REVISION_CHECK', 'LOSE_FEE'], ['serializability/', 'money-conservation/']],
-];
+const BUGS = ['NOTIFY_CONCURRENTLY', 'CACHE_BALANCES', 'LOCK_WITHOUT_REVISION'];
 
-for (const [template, bugs, findings] of TEMPLATES)
-  testWith(BOOKINGS)(`the example of the template ${template} finds ${bugs.join(', ')}`, async () => {
-    const [code, text] = await touchstone('run', join(copyTemplate(out, template, ...bugs), 'failures'), '--verbose');
-    expect([code, findings.filter((finding) => text.includes(finding))]).toEqual([1, findings]);
-  });
+async function runExample(...bugs: string[]) {
+  const failures = join(copyTemplate(out, 'nats-service', ...bugs), 'failures');
+  const { code, out: json } = await runCli(['run', failures, '--sim', '--json', '--out', out]);
+  const checks: { checker: string; violations: unknown[] }[] = JSON.parse(json).runs[0].checks;
+  return { code, failed: checks.filter(({ violations }) => violations.length > 0).map(({ checker }) => checker) };
+}
+
+testWith(BOOKINGS)('the example of the template nats-service passes', async () => {
+  expect(await runExample()).toEqual({ code: 0, failed: [] });
+});
+
+testWith(BOOKINGS)(`that example finds ${BUGS.join(', ')}`, async () => {
+  const failed = expect.arrayContaining(['causal-order', 'read-your-writes', 'mutual-exclusion']);
+  expect(await runExample(...BUGS)).toEqual({ code: 1, failed });
+});

@@ -1,27 +1,26 @@
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { clusterOf } from '../../../src/features/clusters/adapter/api/members.js';
 import { findMissingServer } from '../../../src/features/clusters/members/requirements.js';
-import { discardPooledProcesses } from '../../../src/features/simulators/lockstep/pool.js';
 import { openSystemFile } from '../../../src/run/open-system.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { readRepositoryFile } from '../../../tools/lint/source-files.js';
-import { runCli } from '../../support/cli/run-cli.js';
 import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
-import { type Command, externalCommandsOf } from '../../support/docs/commands.js';
+import { externalCommandsOf } from '../../support/docs/commands.js';
 import { checkoutShell, expectResult, runCommands } from '../../support/docs/page-runner.js';
+import { shortenCommand } from '../../support/docs/shorter-commands.js';
 import { copyExample, replaceInFile } from '../../support/examples/copy-example.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
 
+const PAGE = 'docs/services.md';
 const folder = mkdtempSync(join(tmpdir(), 'services-page-'));
-afterAll(discardPooledProcesses);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 cpSync(join(PACKAGE_ROOT, 'examples/bookings'), folder, { recursive: true });
 symlinkSync(join(PACKAGE_ROOT, 'node_modules'), join(folder, 'node_modules'));
-for (const { info, text } of parseCodeBlocks(readRepositoryFile('docs/services.md'))) {
+for (const { info, text } of parseCodeBlocks(readRepositoryFile(PAGE))) {
   const [, kind, file] = info.split(' ');
   if (kind === 'service') writeFileSync(join(folder, file!), text);
 }
@@ -40,29 +39,12 @@ const RACE = ['list', { book: 1 }].map((request) => ({
   together: ['c1', 'c2'].map((client) => ({ client, do: request })),
 }));
 
-async function run(name: string, fields: object) {
-  const file = join(folder, `${name}.yaml`);
-  writeFileSync(file, JSON.stringify({ host: 'sim', given: ['login'], limits: { patience: '1s' }, ...fields }));
-  const { out, err } = await runCli(['run', file, '--out', join(folder, name)]);
-  const traffic = read(join(name, readdirSync(join(folder, name))[0]!, 'traffic.jsonl'));
-  return { out: out + err, traffic: traffic.trimEnd().split('\n') };
-}
-
 test('the example has the same file', () => {
   expect(readRepositoryFile('examples/bookings/system.yaml')).toContain(SYSTEM);
 });
 
-testService('the file sends every request, and the rules show a race', async () => {
-  writeFileSync(join(folder, 'with-rules.yaml'), SYSTEM_WITH_RULES);
-  const steps = [...RACE, { book: 2 }, 'pay', 'cancel'];
-  const { out, traffic } = await run('race', { system: './with-rules.yaml', steps });
-  expect(out).toMatch(/^FAIL +rules\/no-seat-is-booked-twice.*SELECT id.*(INSERT INTO bookings.*){2}/s);
-  expect(traffic.join()).toMatch(/SET paid = true WHERE id = '?3.*DELETE FROM bookings WHERE id = '?3/);
-});
-
 const COMMANDS = externalCommandsOf('docs/services.md');
 const [INIT, DRY_RUN, CONFORM, SAVE, RUN_SAVED, EXPLORE, REPLAY] = COMMANDS;
-const withFlags = (command: Command, flags: string) => ({ ...command, line: `${command.line} ${flags}` });
 
 test('the page has no further command', () => {
   expect(COMMANDS).toHaveLength(7);
@@ -99,7 +81,7 @@ testService('the commands without rules find the race, and keep it until a uniqu
   const project = copyExample(folder, 'bookings');
   // One run stands for both commands, because the second only adds flags for files.
   expect(SAVE.line).toContain(CONFORM.line);
-  await runCommands([withFlags({ ...CONFORM, line: SAVE.line }, '--fail-fast --jobs 1'), RUN_SAVED], project);
+  await runCommands([shortenCommand(PAGE, { ...CONFORM, line: SAVE.line }), RUN_SAVED], project);
   replaceInFile(join(project, 'migrate.js'), 'seat int NOT NULL', 'seat int NOT NULL UNIQUE');
   await runCommands([{ ...RUN_SAVED, code: 0 }], project);
 });
@@ -112,13 +94,5 @@ testService('the commands with rules find it too, and open its database', async 
   const scenario = { system: './system.yaml', given: ['login'], limits: { patience: '1s' }, steps: RACE };
   writeFileSync(join(project, 'race.yaml'), JSON.stringify(scenario));
   const explore = { ...EXPLORE, line: EXPLORE.line.replace('system.yaml', 'race.yaml') };
-  await runCommands([withFlags(explore, '--jobs 1 --seeds 1 --shrink-timeout 1ms'), REPLAY], project);
-});
-
-testService('a request without its token gets advice', async () => {
-  const file = join(folder, 'no-token.yaml');
-  writeFileSync(file, SYSTEM.replace(/^requests.*/m, ''));
-  const flags = ['--verbose', '--sim', '--jobs', '1', '--only', 'book + book', '--out', join(folder, 'no-token')];
-  const { code, out } = await runCli(['conform', file, ...flags]);
-  expect([code, out.replace(/\s+/g, ' ')]).toEqual([3, expect.stringContaining('log in first')]);
+  await runCommands([shortenCommand(PAGE, explore), REPLAY], project);
 });

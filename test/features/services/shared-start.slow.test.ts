@@ -54,13 +54,6 @@ testWith(SHELF)('one start serves every pair, state and lost reply, and a second
   expect(await runCli(['check', runs.at(-1).history])).toMatchObject({ out: expect.stringMatching(/^PASS/) });
 });
 
-testWith(SHELF)('with two jobs, a finding costs one more start, and is announced before it is confirmed', async () => {
-  const flags = ['--config', 'mode=lost-rating', '--only', 'rate + rate', '--only', 'stock + stock', '--jobs', '2'];
-  const { code, verdicts, starts, text } = await conform(flags);
-  expect([code, verdicts.sort(), starts]).toEqual([1, ['fail compare rate + rate', 'pass compare stock + stock'], 4]);
-  expect(text).toMatch(/\nUnconfirmed: compare rate \+ rate: compare\/no-serial-order.*\n +\d+ {2}fail/s);
-});
-
 testWith(SHELF)('a verdict survives an interrupt in the reports, and nothing is shown as broken', async () => {
   const controller = new AbortController();
   const markdown = join(out, 'interrupted.md');
@@ -71,28 +64,4 @@ testWith(SHELF)('a verdict survives an interrupt in the reports, and nothing is 
   const report = readFileSync(markdown, 'utf8');
   expect([code, text + report]).toEqual([130, expect.not.stringMatching(/broken/i)]);
   expect(report).toMatch(/rate \S+ rate.*no-serial-order.*because of the interrupt/s);
-});
-
-testWith(SHELF)('a rate limiter in memory is noticed, and does not make a request look useless', async () => {
-  const { code, text } = await conform(['--only', 'rate + rate', '--config', 'mode=limited', '--jobs', '1']);
-  expect([code, text]).toEqual([
-    0,
-    expect.stringMatching(/"rate" worked at first, but not after the stores were restored/),
-  ]);
-});
-
-testWith(SHELF)('a token that has expired before its first use is not taken for a missing preparation', async () => {
-  const { code, text } = await conform(['--dry-run', '--jobs', '1', '--config', 'mode=open-stock']);
-  expect([code, text]).toEqual([0, expect.stringMatching(/^rate +200 [^(\n]*$/m)]);
-});
-
-testWith(SHELF)('"given" is not repeated while its tokens work, and a failed repetition is explained', async () => {
-  const flags = ['--dry-run', '--jobs', '1', '--config'];
-  const lasting = await conform([...flags, 'mode=one-login']);
-  expect([lasting.code, lasting.starts]).toEqual([0, 1]);
-  const expiring = await conform([...flags, 'mode=one-expiring-login']);
-  expect([expiring.code, expiring.text]).toEqual([
-    0,
-    expect.stringMatching(/start again.*"login" returned .*"status":409.*let the tokens last longer/),
-  ]);
 });

@@ -18,7 +18,6 @@ export const BIKES = join(TESTDATA, 'compare/bikes/system.yaml');
 export const BILLING = join(TESTDATA, 'compare/billing/system.yaml');
 export const SHELF = join(TESTDATA, 'compare/shelf/system.yaml');
 export const QUOTES = join(TESTDATA, 'compare/quotes/system.yaml');
-export const LAUNDRY = join(TESTDATA, 'compare/laundry/system.yaml');
 
 /** Matches a suite that passed with restored stores. If a restore did nothing, fresh members would give the same verdict. */
 export const PASSED_WITH_RESTORES = /^(?!.*fresh members).*All scenarios (that ran )?passed/;

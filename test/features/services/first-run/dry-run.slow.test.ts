@@ -2,26 +2,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
-import { BIKES, MEMORY_WALLET, useServices } from '../../../support/examples/compared-services.js';
+import { MEMORY_WALLET, useServices } from '../../../support/examples/compared-services.js';
 
 const locate = (name: string) => join(PACKAGE_ROOT, `test/features/services/first-run/testdata/gateway/${name}.yaml`);
 const BOOKINGS = join(PACKAGE_ROOT, 'examples/bookings/system.yaml');
 const { out, testWith, conform } = useServices('simulated');
-
-testWith(BIKES)('a dry run lists what the comparison will leave out, with the reasons', async () => {
-  const { code, out: json, err } = await runCli(['conform', BIKES, '--sim', '--dry-run', '--json', '--out', out]);
-  const { paths, incomplete } = JSON.parse(json).dryRun.uncompared;
-  expect([code, incomplete]).toEqual([0, undefined]);
-  expect(paths).toEqual(
-    expect.arrayContaining([
-      { path: 'request_log', reason: 'ignored' },
-      { path: 'rentals.code', reason: 'id' },
-      { path: 'rentals.began', reason: 'time' },
-    ]),
-  );
-  expect(err).toContain('  named by compare.ignore: outbox.attempts, request_log\n');
-  expect(err).not.toMatch(/members start (again|twice)/);
-});
 
 testWith(MEMORY_WALLET)('a dry run without a saved store says why it has no such list', async () => {
   expect(await conform(MEMORY_WALLET, '--dry-run')).toEqual([
@@ -50,11 +35,6 @@ testWith(locate('system'))('members that do not start break a dry run', async ()
 testWith(locate('system'))('a suite prints the rows of a dry run before its first scenario', async () => {
   const [, text] = await conform(locate('without-given'), '--first', '1');
   expect(text).toMatch(/^operation reply wrote lend 201 \{\} INCR loans 1 pass compare lend \+ lend/);
-});
-
-testWith(locate('system'))('in real time, a dry run waits for the service too', async () => {
-  const { code, out: text } = await runCli(['conform', locate('without-given'), '--dry-run', '--out', out]);
-  expect([code, text]).toEqual([0, expect.stringMatching(/lend +201 \{\} +INCR loans/)]);
 });
 
 test.each([

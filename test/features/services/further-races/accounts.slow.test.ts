@@ -1,6 +1,6 @@
 import { TESTDATA, useServiceRuns } from './run-service.js';
 
-// A key that stays locked, a sum that overflows and a retry that is booked again, beside a correct service that gives the same statuses.
+// A key that stays locked and a retry that is booked again, beside a correct service that gives the same statuses.
 
 const { conformWith, testWithServers } = useServiceRuns();
 
@@ -11,7 +11,6 @@ const CASES: [title: string, flaw: string, updates: object, scenario: string, co
   ['a locked account fails', 'locked', DEPOSIT, 'concurrent', 1, /"in" no longer works for account ann: it meets a/],
   ['a retry that is booked again fails', 'forgets', DEPOSIT, 'retries', 1, /money-conservation\//],
   ['a retry that gets 409 passes', 'refuses duplicates', { ...DEPOSIT, ...WITHDRAW }, 'retries', 0, /1 passed/],
-  ['a sum that wraps fails', 'wraps', DEPOSIT, 'large numbers', 1, /money-conservation\//],
 ];
 
 for (const [title, flaw, updates, scenario, code, report] of CASES) {

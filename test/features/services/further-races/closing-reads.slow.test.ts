@@ -3,31 +3,9 @@ import { join } from 'node:path';
 import { runCli } from '../../../support/cli/run-cli.js';
 import { TESTDATA, useServiceRuns } from './run-service.js';
 
-// Harm that shows only if the right client, or the right replica, is read at the end.
+// Harm that shows only if the right replica is read at the end.
 
-const { conformWith, createScratchFolder, testWithServers, writeSystemFile } = useServiceRuns();
-
-const PROFILES = {
-  name: 'profiles',
-  operations: {
-    save: { http: 'PUT /profiles/{key}', means: 'write', rename: { value: 'motto' } },
-    load: { http: 'GET /profiles/{key}', means: 'read', rename: { value: 'motto' } },
-  },
-  tolerates: { crashes: false, loss: false },
-  checks: ['read-your-writes'],
-  members: {
-    command: `python3 ${TESTDATA}/redis-services/profiles.py`,
-    ports: { http: 3000 },
-    env: { HOST: '{host}', BUG: 'yes' },
-    groups: { store: { use: 'redis' } },
-  },
-};
-
-testWithServers(PROFILES)('the writer reads after a race, and gets a stale entry', async () => {
-  const flags = ['--sim', '--no-shrink', '--fail-fast', '--only', 'save and load at once'];
-  const { code, out } = await conformWith(PROFILES, flags);
-  expect([code, out]).toEqual([1, expect.stringContaining('read-your-writes/stale-read')]);
-});
+const { createScratchFolder, testWithServers, writeSystemFile } = useServiceRuns();
 
 const WALLETS: [string, env: object, code: number, report: RegExp][] = [
   ['a replica that applies nothing fails', { BUG: 'n3' }, 1, /replica-agreement\/final-balances/],

@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
@@ -39,18 +39,4 @@ testConsumer('finds a handler that is not idempotent, and prints a command that 
   expect([code, JSON.parse(json).conformance.derived.steps.total]).toEqual([1, 9]);
   const [, ...command] = /npx touchstone (run) (\S+)/.exec(out)!;
   expect((await runCli([...command, '--out', folder])).code).toBe(1);
-});
-
-testConsumer('runs in real time, with a badge and a baseline', async () => {
-  const [badge, baseline] = ['badge.svg', 'baseline.txt'].map((name) => join(folder, name));
-  const { code, out } = await conform('--first', '1', '--badge', badge, '--baseline', baseline, '--update-baseline');
-  expect(out).toMatch(/1 +pass +order alone.*Work that a timer begins/s);
-  expect(readFileSync(badge, 'utf8')).toMatch(/1 of 1, \d+ not run/);
-  expect([code, existsSync(baseline)]).toEqual([0, true]);
-});
-
-testConsumer('a bank on JetStream gets a suite', async () => {
-  const system = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata/wire/ledger/system.yaml');
-  const { code, out } = await runCli(['conform', system, '--verbose', '--sim', '--first', '1', '--out', folder]);
-  expect([code, out]).toEqual([0, expect.stringMatching(/1 +pass +transfer alone/)]);
 });

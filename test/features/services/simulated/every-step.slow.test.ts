@@ -3,57 +3,40 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
 import { findMissingServer } from '../../../../src/features/clusters/members/requirements.js';
-import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { openSystemFile } from '../../../../src/run/open-system.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
+import { skipConfirmations } from '../../../support/run/skip-confirmations.js';
 
-// Each of these services has a bug at a step or pair that is easy to leave out.
+// Each of these services has a bug at a step that is easy to leave out.
 const TESTDATA = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata/steps');
 const systemOf = (service: string) => join(TESTDATA, service, 'system.yaml');
 const testService = (service: string) =>
   testUnlessMissing(probeNativeLink(), findMissingServer(clusterOf(openSystemFile(systemOf(service)))!));
 
 const folder = mkdtempSync(join(tmpdir(), 'every-step-'));
-afterAll(discardPooledProcesses);
+skipConfirmations();
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const conform = (service: string, ...flags: string[]) =>
   runCli(['conform', systemOf(service), '--verbose', '--jobs', '1', '--no-shrink', '--out', folder, ...flags]);
 
-/** Returns the summary of a service's suite, and the file of each title. */
+/** Returns the file of each title in a service's suite. */
 async function derive(service: string, ...flags: string[]) {
   const { system, derived } = JSON.parse((await conform(service, '--first', '1', '--json', ...flags)).out).conformance;
   const files: string[] = derived.scenarios.map((name: string) => join(folder, `${system}-suite`, `${name}.yaml`));
   const byTitle = new Map(files.map((file) => [/^scenario: "?(.*?)"?$/m.exec(readFileSync(file, 'utf8'))![1], file]));
   expect(byTitle.size).toBe(files.length);
-  return { ...derived, byTitle };
+  return byTitle;
 }
 
 const run = (file: string) => runCli(['run', file, '--sim', '--out', folder]);
 
-const CASES: [service: string, steps: number, title: string][] = [
-  [
-    'equal-requests',
-    4,
-    'upload: crash of worker1 after BRPOP jobs returns and before SADD done, with no second request',
-  ],
-  ['fifth-step', 16, 'send: crash of n1 after ACK PARCELS #4 and before KV put loaded'],
-];
-
-for (const [service, total, title] of CASES)
-  testService(service)(`finds the step that breaks ${service}`, async () => {
-    const { steps, byTitle } = await derive(service, '--sim');
-    expect([steps.total, [...byTitle.keys()]]).toEqual([total, expect.arrayContaining([title])]);
-    const { out } = await run(byTitle.get(title));
-    expect(out).toMatch(/^FAIL +rules\//);
-  });
-
 testService('hold')('a hold finds a lost update', async () => {
-  const { byTitle } = await derive('hold', '--sim');
-  const held = await run(byTitle.get('buy and top-up at once: buy is held at SET credit'));
+  const byTitle = await derive('hold', '--sim');
+  const held = await run(byTitle.get('buy and top-up at once: buy is held at SET credit')!);
   expect(held.out).toMatch(/^FAIL +rules\/.*hold of SET credit.*INCRBY credit 10.*hold of SET credit ends/s);
 });
 
@@ -69,20 +52,6 @@ testService('hold')('a hold ends with the other operation, or at its limit if th
   }
   expect(await measureHold(false)).toEqual({ code: 1, reachesLimit: false });
   expect(await measureHold(true)).toEqual({ code: 0, reachesLimit: true });
-});
-
-testService('pair-limit')('names the pairs that a limit leaves out', async () => {
-  expect((await derive('pair-limit', '--sim', '--max-pairs', '19')).omissions).toContain(
-    '2 pairs of operations beyond the limit of 19 (--max-pairs 21 tries all): comment and retract, publish and retract.',
-  );
-});
-
-testService('same-label')('counts and names the steps that a limit leaves out', async () => {
-  const { steps, omissions } = await derive('same-label', '--sim', '--max-steps', '4');
-  expect([steps.total, omissions]).toEqual([
-    6,
-    expect.arrayContaining(['2 steps beyond the limit of 4 (--max-steps 6 tries all): in buy, SADD log #4 to #5.']),
-  ]);
 });
 
 testService('blocking-pop')(

@@ -9,7 +9,6 @@ import { findNativeLink } from '../../../../src/features/simulators/native/build
 import { openSystemFile } from '../../../../src/run/open-system.js';
 import { compiledEntry, PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
-import { payFrom } from '../../../support/examples/compared-services.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
 
@@ -77,7 +76,6 @@ testService('a kept database gives the same history, until a file that the schem
 
 const groups = { db: { command: `echo up; ${IDLE}`, ready: 'up', url: 'db' } };
 const connect = (address: string) => `bash -c ': </dev/tcp/${address}'`;
-const NEWER_DUMP = '-- PostgreSQL database dump\n-- Dumped by pg_dump version 99.0\nSET novel = 0;\nCREATE NOVELTY;\n';
 const CASES: [name: string, host: string, members: object, text: RegExp][] = [
   [
     'a failed migration',
@@ -108,12 +106,6 @@ const CASES: [name: string, host: string, members: object, text: RegExp][] = [
     'sim',
     { supervised: true, command: 'echo up; sleep 0.15', ready: 'up' },
     /^FAIL .* crash loop/,
-  ],
-  [
-    'a newer dump',
-    'sim',
-    { groups: { db: { use: 'postgres', schema: write('dump.sql', NEWER_DUMP) } } },
-    /dump.sql:4: ERROR: .*from PostgreSQL 99/,
   ],
 ];
 
@@ -147,24 +139,3 @@ for (const host of ['sim', 'nats'])
       /^no colours\nloaded with \*\*\*\nup\n/,
     );
   });
-
-testService('fresh members of a supervised service get a store that is migrated once', async () => {
-  const redis = 'redis-cli -u $REDIS_URL';
-  const system = write('system.yaml', {
-    name: 'wallet',
-    adapter: join(DATA, 'compare/wallet/adapter.mjs'),
-    operations: { pay: {} },
-    tolerates: { crashes: true, loss: true },
-    limits: { patience: '10s' },
-    members: {
-      ports: ['http'],
-      env: { PORT: '{port.http}', MODE: 'cached' },
-      supervised: true,
-      migrate: `${redis} INCR migrations`,
-      command: `[ $(${redis} GET migrations) = 1 ] && exec node ${DATA}/compare/wallet/app.cjs`,
-      groups: { store: { use: 'redis', user: 'app', password: 'app', database: 2 } },
-    },
-  });
-  const trials = { races: [[payFrom('c1'), payFrom('c2')]], wait: '100ms', fresh: true };
-  expect(await report('run', write('scenario.yaml', { system, trials }), '--sim')).toMatch(/^PASS/);
-});

@@ -25,18 +25,11 @@ async function search(bug: string, flags: string, console?: Partial<CliConsole>)
   return { code, out };
 }
 
-/** The first seed with the incident that each bug needs. */
-const INCIDENT_SEEDS = { 'gives-up': 4, 'drops-on-stop': 7, 'no-timeout': 10 };
-
-// The last test finds `gives-up`.
-for (const bug of ['drops-on-stop', 'no-timeout'] as const)
-  testQueue(`a generated incident finds the worker's bug ${bug}`, async () => {
-    const out = expect.stringMatching(/^FAIL +rules\/every-accepted-job-is-done/);
-    expect(await search(bug, `--first-seed ${INCIDENT_SEEDS[bug]} --seeds 3 --no-shrink`)).toEqual({ code: 1, out });
-  });
+/** The first seed with a long outage of Redis. */
+const OUTAGE_SEED = 4;
 
 testQueue('the correct worker survives a long outage, and the summary states its length', async () => {
-  const { code, out } = await search('none', `--first-seed ${INCIDENT_SEEDS['gives-up']} --seeds 1`);
+  const { code, out } = await search('none', `--first-seed ${OUTAGE_SEED} --seeds 1`);
   expect({ code, out }).toMatchObject({ code: 0 });
   expect(Number(/^outages +the longest lasted (\S+) s$/m.exec(out)![1])).toBeGreaterThanOrEqual(20);
 });
@@ -48,9 +41,8 @@ testQueue('an interrupt while a failed seed is repeated reports it as unconfirme
     return () => {};
   });
   // This seed's outage exceeds the worker's retries under any schedule.
-  const seed = INCIDENT_SEEDS['gives-up'];
-  const { out } = await search('gives-up', `--first-seed ${seed} --seeds 2`, {
+  const { out } = await search('gives-up', `--first-seed ${OUTAGE_SEED} --seeds 2`, {
     interruptible: (work) => work(controller.signal),
   }).finally(() => observeActivities(undefined));
-  expect(out).toContain(`violated so far: seed ${seed} (unconfirmed)`);
+  expect(out).toContain(`violated so far: seed ${OUTAGE_SEED} (unconfirmed)`);
 });

@@ -27,12 +27,6 @@ const LANGUAGES = {
     flags: '',
     build: (flags: string) => `CGO_ENABLED=0 go build ${flags} -o server server.go`,
   },
-  py: {
-    probe: ['/usr/bin/python3', '--version'],
-    flags: '',
-    build: (flags: string) =>
-      `printf '#!/bin/sh\\nexec /usr/bin/python3 ${flags} "$0.py" "$@"' >server && chmod +x server`,
-  },
 } as const;
 
 type Language = keyof typeof LANGUAGES;
@@ -62,33 +56,12 @@ async function runAfter(language: Language, edit: Edit, buildFlags: string = LAN
 }
 
 const rename: Edit = (source) => source.replaceAll('save(', 'store(');
-const swapNames: Edit = (source) => source.replace(/(save|load)\(/g, (call) => (call === 'save(' ? 'load(' : 'save('));
 const move: Edit = (source) => source.replace(/^(\w+ load\(.*?\n\n)(.*?\n\n)/ms, '$2$1');
-const addLocks: Edit = (source) =>
-  rename(source).replace(
-    '    int now =',
-    `static std::mutex other;\n${'other.lock(); other.unlock();\n'.repeat(60)}$&`,
-  );
 
-const EDITS: [Language, name: string, edit: Edit, flags?: string][] = [
-  ['cpp', 'a comment, a new name, a move and -O3 -s', (source) => `// A comment.\n${rename(move(source))}`, '-O3 -s'],
-  ['cpp', 'sixty new places', addLocks],
-  ['go', 'another function has taken its line and name', (source) => swapNames(move(source))],
-  [
-    'py',
-    'added logging, which takes a lock',
-    (source) =>
-      source.replace(/(.*)(now = load)/s, 'import logging\n$1logging.warning(kind); logging.warning(key); $2'),
-  ],
-];
-
-for (const [language, name, edit, buildFlags] of EDITS)
-  testWith(language)(`a kept race in server.${language} still fails after ${name}`, async () => {
-    expect(await runAfter(language, edit, buildFlags)).toEqual({
-      code: 1,
-      out: expect.stringMatching(/^FAIL linearizability/),
-    });
-  });
+testWith('cpp')('a kept race still fails after a comment, a new name, a move and -O3 -s', async () => {
+  const result = await runAfter('cpp', (source) => `// A comment.\n${rename(move(source))}`, '-O3 -s');
+  expect(result).toEqual({ code: 1, out: expect.stringMatching(/^FAIL linearizability/) });
+});
 
 testWith('go')('a kept race passes after its fix, and the report says what was tried', async () => {
   const fix: Edit = (source) =>

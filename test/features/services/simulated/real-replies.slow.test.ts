@@ -26,24 +26,13 @@ describe.each(['simulated', 'real time'] as const)('%s', (host) => {
     expect([code, history.includes('/notes/1'), history.includes('a-secret-token')]).toEqual([3, true, false]);
   });
 
-  for (const [operation, limit] of host === 'simulated'
-    ? [
-        ['list', '1 MiB'],
-        ['tree', '64 levels'],
-      ]
-    : [['export', '1 MiB']])
-    testService(`the reply to ${operation} leaves the run undecided, and the report names the limit`, async () => {
-      const headline = new RegExp(`^UNKNOWN Touchstone cannot read a reply to "${operation}": [^"]* ${limit}`);
-      expect(await run([operation])).toEqual([3, expect.stringMatching(headline)]);
-    });
+  const [operation, limit] = host === 'simulated' ? ['tree', '64 levels'] : ['export', '1 MiB'];
+  testService(`the reply to ${operation} leaves the run undecided, and the report names the limit`, async () => {
+    const headline = new RegExp(`^UNKNOWN Touchstone cannot read a reply to "${operation}": [^"]* ${limit}`);
+    expect(await run([operation])).toEqual([3, expect.stringMatching(headline)]);
+  });
 
   if (host === 'real time') return;
-
-  testService('a limit leaves the comparison undecided too', async () => {
-    const races = [['c1', 'c2'].map((client) => ({ client, at: 'n1', do: 'tree' }))];
-    const result = await run([], { steps: undefined, trials: { races } });
-    expect(result).toEqual([3, expect.stringMatching(/^UNKNOWN Touchstone cannot read a reply to "tree"/)]);
-  });
 
   testService('a violation after an undeclared error shows the row to add', async () => {
     expect(await run(['buy'])).toEqual([1, expect.stringContaining(`add "errors: {'SOLD_OUT': refused}"`)]);

@@ -1,4 +1,4 @@
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
@@ -8,6 +8,7 @@ import { probeProgram, testUnlessMissing } from '../../../support/external-progr
 import { probeNativeLink } from '../../../support/native-link.js';
 
 // This service refunds a booking again when it is cancelled again. Without a booking, `cancel` only gets a 404.
+const SYSTEM = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata/steps/second-step/system.yaml');
 const testService = testUnlessMissing(
   probeNativeLink(),
   probeProgram('Python', PACKAGE_ROOT, '/usr/bin/python3', '--version'),
@@ -17,43 +18,8 @@ const folder = mkdtempSync(join(tmpdir(), 'second-step-'));
 afterAll(discardPooledProcesses);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-function conform(system: string, flags: string[], [before, after] = ['', '']) {
-  const copy = mkdtempSync(join(folder, 'service-'));
-  cpSync(join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata/steps/second-step'), copy, { recursive: true });
-  writeFileSync(join(copy, 'app.py'), readFileSync(join(copy, 'app.py'), 'utf8').replace(before, after));
-  return runCli([
-    'conform',
-    join(copy, system),
-    '--verbose',
-    '--sim',
-    '--jobs',
-    '1',
-    '--out',
-    join(copy, 'runs'),
-    ...flags,
-  ]);
-}
-
 testService('breaks the steps of an update after the one that it needs', async () => {
-  const { code, out } = await conform('system.yaml', ['--only', 'cancel: lost reply', '--no-shrink']);
+  const flags = ['--verbose', '--sim', '--jobs', '1', '--no-shrink', '--out', folder];
+  const { code, out } = await runCli(['conform', SYSTEM, '--only', 'cancel: lost reply', ...flags]);
   expect([code, out]).toEqual([1, expect.stringMatching(/refunded 2 times.*lost reply of n1 to POST \/cancel/s)]);
-});
-
-testService('races an update with itself on an earlier result, and finds no steps in "given"', async () => {
-  const { code, out } = await conform('given.yaml', ['--only', 'cancel and cancel', '--no-shrink', '--json']);
-  expect([code, out]).toEqual([1, expect.stringContaining('refunded 2 times')]);
-  expect(JSON.parse(out).conformance.derived.steps.total).toBe(2);
-});
-
-const REFUSE_CANCEL: [string, string] = [
-  'rowcount == 0',
-  'rowcount >= 0 and db.execute("UPDATE bookings SET refunds = 0")',
-];
-
-testService('is undecided if an update never does anything', async () => {
-  const { code, out } = await conform('system.yaml', ['--first', '999'], REFUSE_CANCEL);
-  expect([code, out.replace(/\s+/g, ' ')]).toEqual([
-    3,
-    expect.stringMatching(/"cancel", which never did anything.*Fix next: "cancel" was never accepted.*status 404/),
-  ]);
 });

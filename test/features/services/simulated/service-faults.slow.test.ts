@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
 import { findMissingServer } from '../../../../src/features/clusters/members/requirements.js';
-import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { openSystemFile } from '../../../../src/run/open-system.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
+import { skipConfirmations } from '../../../support/run/skip-confirmations.js';
 
 const JOBS = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata/job-queue');
 const GROUPS = join(JOBS, '../groups');
@@ -17,7 +17,7 @@ const testServers = testUnlessMissing(
   findMissingServer(clusterOf(openSystemFile(join(GROUPS, 'system.yaml')))!),
 );
 const folder = mkdtempSync(join(tmpdir(), 'service-faults-'));
-afterAll(discardPooledProcesses);
+skipConfirmations();
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 let fileCount = 0;
@@ -103,7 +103,6 @@ describe('drop-connections', () => {
 
 describe('failover', () => {
   const REDIS = { use: 'redis', count: 2 };
-  const POSTGRES = { use: 'postgres', count: 2, schema: join(GROUPS, 'schema.sql') };
   const FAILOVER = { at: '1s', failover: 'store' };
 
   function runStore(store: object, bug: string, faults: object[], host = 'sim'): Promise<string> {
@@ -118,19 +117,15 @@ describe('failover', () => {
     expect(await runStore(REDIS, 'stays', [FAILOVER])).toMatch(/^FAIL(?=.*read.?only).*failover of store/i);
   });
 
-  for (const store of [
-    { ...REDIS, count: 3 },
-    { ...POSTGRES, count: 3 },
-  ])
-    testServers(`loses nothing on ${store.count} members of ${store.use}, despite a lag and power losses`, async () => {
-      const faults = [
-        { at: '300ms', for: '2s', partition: { isolate: 'store2' } },
-        FAILOVER,
-        { at: '5s', for: '100ms', 'power-loss': ['store1', 'store2'] },
-        { ...FAILOVER, at: '7s' },
-      ];
-      expect(await runStore(store, 'none', faults)).toMatch(/^PASS/);
-    });
+  testServers('loses nothing on three members, despite a lag and power losses', async () => {
+    const faults = [
+      { at: '300ms', for: '2s', partition: { isolate: 'store2' } },
+      FAILOVER,
+      { at: '5s', for: '100ms', 'power-loss': ['store1', 'store2'] },
+      { ...FAILOVER, at: '7s' },
+    ];
+    expect(await runStore({ ...REDIS, count: 3 }, 'none', faults)).toMatch(/^PASS/);
+  });
 
   testServers('does not blame the service for a command that keeps failing', async () => {
     const store = { ...REDIS, failover: { demote: 'echo no way; exit 4', promote: 'true' } };

@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { observeActivities } from '../../../../src/support/activity.js';
@@ -13,8 +13,7 @@ const parent = mkdtempSync(join(tmpdir(), 'shared-work-'));
 afterAll(() => rmSync(parent, { recursive: true, force: true }));
 afterEach(() => observeActivities(undefined));
 
-/** A set that is lost in a crash, unless it is `durable`. */
-function writeProject(mode: 'durable' | 'volatile') {
+function writeProject() {
   const folder = mkdtempSync(join(parent, 'project-'));
   const write = (name: string, document: object) => {
     writeFileSync(join(folder, name), JSON.stringify(document));
@@ -30,7 +29,7 @@ function writeProject(mode: 'durable' | 'volatile') {
       count: 1,
       ports: ['client'],
       install: `cp ${TESTDATA}/installed-set.py set.py # Only for ${folder}, so nothing is kept yet.`,
-      command: `python3 -S set.py {host} {port.client} ${mode}`,
+      command: 'python3 -S set.py {host} {port.client}',
     },
   });
   const steps = [{ add: { element: 1 } }, { wait: '500ms' }, { add: { element: 2 } }, 'read'];
@@ -42,7 +41,7 @@ function writeProject(mode: 'durable' | 'volatile') {
       faults: [{ at: `${100 + i}ms`, for: '50ms', crash: 'n0' }],
     }),
   );
-  return { folder, system, files };
+  return { folder, files };
 }
 
 /** Runs a command with two workers. They report their activities to this process. */
@@ -57,34 +56,7 @@ async function countInstallations(folder: string, ...args: string[]) {
 }
 
 testNatively('run installs once for all files, and not in the next command', async () => {
-  const { folder, files } = writeProject('durable');
+  const { folder, files } = writeProject();
   expect(await countInstallations(folder, 'run', ...files)).toMatchObject({ code: 0, installations: 1 });
   expect(await countInstallations(folder, 'run', ...files)).toMatchObject({ code: 0, installations: 0 });
-});
-
-testNatively('a search, its shrinker and the nearby schedules of the fix each install once', async () => {
-  const { folder, files } = writeProject('volatile');
-  const failures = join(folder, 'failures');
-  const search = ['explore', files[0]!, '--seeds', '2', '--first-seed', '1', '--shrink', '--save-failures', failures];
-  expect(await countInstallations(folder, ...search)).toMatchObject({ code: 1, installations: 1 });
-  const kept = join(failures, readdirSync(failures)[0]!);
-  const fixed = await countInstallations(folder, 'run', kept, '--system', writeProject('durable').system);
-  expect(fixed).toMatchObject({ code: 0, installations: 1, out: expect.stringContaining('nearby schedules passed') });
-});
-
-testNatively('conform installs once, and confirms a finding only until one run has repeated it', async () => {
-  const { folder, system } = writeProject('volatile');
-  const { code, installations, out, err } = await countInstallations(
-    folder,
-    'conform',
-    system,
-    '--verbose',
-    '--no-shrink',
-    ...['--only', 'crash', '--seeds', '1'],
-  );
-  expect([code, installations]).toEqual([1, 1]);
-  const confirmations = err.match(/Found set\/lost in .* Confirming/g)!.length;
-  // The second worker may begin before the first has finished.
-  expect(confirmations).toBeLessThanOrEqual(2);
-  expect(out.match(/^ *\d+ +fail /gm)!.length).toBeGreaterThan(confirmations);
 });

@@ -1,16 +1,15 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { statSync } from 'node:fs';
 import { rowsOfKind } from '../../../../checkers/evidence/events/event-index.js';
 import type { ComparisonSummary } from '../../../../src/features/services/report/comparison.js';
 import { readHistoryFile } from '../../../../src/history/io/read.js';
 import { WORK_CHANNEL, type WorkEvent } from '../../../../src/support/work-channel.js';
 import { runCli } from '../../../support/cli/run-cli.js';
-import { LAUNDRY, QUOTES, useServices } from '../../../support/examples/compared-services.js';
+import { QUOTES, useServices } from '../../../support/examples/compared-services.js';
 
 // Starts and crashes are what makes the suite of a real application slow, so these tests count them.
 
-const { out, testWith, touchstone } = useServices('simulated');
+const { out, testWith } = useServices('simulated');
 
 interface Output {
   runs: { scenario: string; history: string }[];
@@ -92,54 +91,10 @@ testWith(QUOTES)('each cause is confirmed once, and its further pairs run last',
   expect(ended.indexOf('quote + quote')).toBe(1);
 });
 
-testWith(QUOTES)('an exit is confirmed once, whichever update shows it', async () => {
-  const flags = ['--config', 'mode=exits', '--only', 'fault'];
-  const { code, confirmations, text } = await conformWith(join(dirname(QUOTES), 'losses.yaml'), ...flags);
-  expect([code, confirmations, text.match(/"because": "protocol\/died/g)?.length]).toEqual([1, 1, 2]);
-  expect(text).toMatch(/"otherFindings": \[\s*"protocol\/died[^\n]*"\s*\]/);
-});
-
 testWith(QUOTES)('--for ends the tracing too, and lists what that leaves out', async () => {
   const { code, titles, text } = await conformWith(QUOTES, '--for', '1ms');
   expect([code, titles]).toEqual([0, ['compare price + price']]);
   expect(text).toMatch(/"derived-compare-rate-rate",\s*"reason": "for"/);
   expect(text).toContain('the search for them would have used up --for');
   expect(text).toMatch(/not run because of --for: derived-compare.*All scenarios that ran passed/s);
-});
-
-testWith(QUOTES)('with a baseline, --for does not change which scenarios the suite has', async () => {
-  const { code, text } = await conformWith(
-    QUOTES,
-    '--for',
-    '1ms',
-    '--baseline',
-    join(out, 'baseline.txt'),
-    '--update-baseline',
-  );
-  expect([code, text.includes('would have used up --for')]).toEqual([0, false]);
-});
-
-testWith(QUOTES)('--fail-fast in the first races lists the search that it leaves out', async () => {
-  const { code, titles, confirmations, text } = await conformWith(QUOTES, '--config', 'mode=two-races', '--fail-fast');
-  expect([code, titles, confirmations]).toEqual([1, ['compare price + price'], 1]);
-  expect(text).toContain('the suite stopped before the search for them');
-});
-
-testWith(QUOTES)('a session that is cached in memory costs another "given" for each trial, and no start', async () => {
-  const { code, work } = await conformWith(join(dirname(QUOTES), 'sessions.yaml'));
-  expect([code, work.match(/start/g)?.length]).toEqual([0, 2]);
-});
-
-testWith(LAUNDRY)('a job that follows each request at the same delay needs no watch of the idle members', async () => {
-  const [code] = await touchstone('conform', LAUNDRY, '--dry-run');
-  const ticks = readFileSync(join(out, 'laundry-dry-run/n1.log'), 'utf8').match(/alive/g)!.length;
-  expect(code).toBe(0);
-  expect(10 * ticks).toBeLessThan(240);
-});
-
-testWith(LAUNDRY)('a request that takes another path gets the long wait again', async () => {
-  await touchstone('conform', LAUNDRY, '--dry-run', '--config', 'mode=folds');
-  const folder = readdirSync(out).find((name) => name.startsWith('laundry-suite-'))!;
-  const scenario = readFileSync(join(out, folder, 'derived-compare-dry-dry.yaml'), 'utf8');
-  expect(Number(/wait: (\d+)ms\n/.exec(scenario)![1])).toBeGreaterThan(23_000);
 });

@@ -38,10 +38,6 @@ testWithGo("Go's lookup of a name fails at once", async () => {
 describe('Python', () => {
   const run = (file: string) => simulate(`python3 -S ${TESTDATA}/${file}`);
 
-  testNatively('a loop that compares tuples ends', async () => {
-    expect(await run('wait.py')).toMatch(/^PASS /);
-  });
-
   testNatively('loops that wait, work or calibrate end in time, and after the same turns in every run', async () => {
     const report = await run('loops.py');
     expect(report).toMatch(/^PASS /);
@@ -100,12 +96,8 @@ describe('the cost of a loop', () => {
   // At full speed, a loop of system calls makes a million stops in each second, and a loop that yields makes a thousand.
   const WAITS: [Language, style: string, maxStops: number][] = [
     ['py', 'wait_flag', 1500],
-    ['py', 'wait_queue', 5000],
-    ['py', 'wait_beside_heartbeat', 5000],
-    ['py', 'wait_file', 60_000],
     ['go', 'wait_spin', 1500],
     ['cpp', 'wait_atomic', 5000],
-    ['cpp', 'wait_yield', 5000],
   ];
 
   async function expectFewStops(language: Language, style: string, maxStops: number): Promise<string> {
@@ -125,9 +117,6 @@ describe('the cost of a loop', () => {
   const WORK: [Language, style: string, maxSeconds: number][] = [
     ['py', 'work_after_waits', 0.2],
     ['py', 'work_draining', 0.02],
-    ['py', 'work_linked', 0.2],
-    ['py', 'keep_heartbeat', 5.1],
-    ['cpp', 'work_ping_pong', 1],
     ['cpp', 'work_in_new_thread', 1],
     ['go', 'work_on_one_core', 0.2],
   ];

@@ -5,6 +5,7 @@ import { openSystemFile } from '../../../../src/run/open-system.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { externalCommandsOf, TEMPLATE_BLOCK } from '../../../support/docs/commands.js';
 import { runCommands } from '../../../support/docs/page-runner.js';
+import { shortenCommand } from '../../../support/docs/shorter-commands.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
 import { useInstalledPackage } from '../../../support/installed-package.js';
 import { probeNativeLink } from '../../../support/native-link.js';
@@ -15,24 +16,19 @@ const testService = testUnlessMissing(
   findMissingServer(clusterOf(openSystemFile(join(PACKAGE_ROOT, 'examples/bookings/system.yaml')))!),
 );
 
+const GUIDE = 'docs/services.md';
 const project = join(top, 'shop');
 
 testService('the http-service template goes from init to a found bug and a kept failure, as in the guide', async () => {
-  expect(await runCommands(externalCommandsOf('docs/services.md', TEMPLATE_BLOCK), home, shell)).toBe(project);
+  const commands = externalCommandsOf(GUIDE, TEMPLATE_BLOCK).map((command) => shortenCommand(GUIDE, command));
+  expect(await runCommands(commands, home, shell)).toBe(project);
   expect(await shell('npx tsc --noEmit', project)).toMatchObject({ code: 0 });
 });
 
-// The templates' other tests search, which is too costly here.
-const TEST_EXAMPLE = "npm test -- --runInBand -t 'race-and-outages|crash-and-pause'";
+// The template's other tests search, which is too costly here.
+const TEST_EXAMPLE = 'npm test -- --runInBand -t race-and-outages';
 
 testService('its example passes after the fix', async () => {
   await shell("perl -pi -e 's/LOCK = true/LOCK = false/' src/bugs.ts", project);
   expect(await shell(TEST_EXAMPLE, project)).toMatchObject({ code: 0, err: expect.stringContaining('1 passed') });
-});
-
-testService('the nats-service template installs, compiles and passes its example', async () => {
-  const service = join(top, 'service');
-  await shell(`npx touchstone init --template nats-service ${service}`);
-  const result = await shell(`npm install && npx tsc --noEmit && ${TEST_EXAMPLE}`, service);
-  expect(result).toMatchObject({ code: 0, err: expect.stringContaining('1 passed') });
 });

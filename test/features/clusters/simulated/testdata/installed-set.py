@@ -1,11 +1,11 @@
-"""A set on one member: installed-set.py HOST PORT durable|volatile."""
+"""A set on one member: installed-set.py HOST PORT."""
 
 import json
 import os
 import socket
 import sys
 
-host, port, mode = sys.argv[1:]
+host, port = sys.argv[1:]
 with socket.create_server((host, int(port))) as server, open("log", "a+") as log:
     log.seek(0)
     elements = {json.loads(line) for line in log if line.endswith("\n")}
@@ -15,7 +15,6 @@ with socket.create_server((host, int(port))) as server, open("log", "a+") as log
             request = json.loads(connection.makefile().readline() or "{}")
             if request.get("type") == "add":
                 elements.add(request["element"])
-                if mode == "durable":
-                    print(json.dumps(request["element"]), file=log, flush=True)
-                    os.fsync(log)
+                print(json.dumps(request["element"]), file=log, flush=True)
+                os.fsync(log)
             connection.sendall(json.dumps({"value": sorted(elements)} if request.get("type") == "read" else {}).encode())

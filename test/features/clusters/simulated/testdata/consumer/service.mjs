@@ -41,7 +41,6 @@ for (;;)
   await retry(async () => {
     const message = await consumer.next({ expires: 5000 });
     if (message === null) return;
-    if (bug === 'acks-first') message.ack();
     const { id } = message.json();
     const entry = await store.get('shipped');
     const shipped = entry?.json() ?? [];

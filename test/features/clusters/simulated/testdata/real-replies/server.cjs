@@ -11,7 +11,6 @@ const routes = {
   'POST /gzip': () => [200, gzipSync(ZOE), { 'content-encoding': 'gzip' }],
   'POST /bom': () => [200, `\ufeff${ZOE}`],
   'POST /latin': () => [200, Buffer.from(ZOE, 'latin1'), { 'content-type': 'application/json; charset=ISO-8859-1' }],
-  'GET /products': () => [200, JSON.stringify(Array(100_000).fill('a product name'))],
   'POST /tree': () => [200, '['.repeat(70) + ']'.repeat(70)],
   'POST /graphql': () => [200, '{"errors":[{"message":"no","extensions":{"code":"SOLD_OUT"}}]}'],
   'POST /warming-up'() {

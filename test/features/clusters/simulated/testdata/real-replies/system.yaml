@@ -1,6 +1,5 @@
 name: real-replies
 operations:
-  list: {http: GET /products}
   tree: {http: POST /tree}
   gzip: {http: POST /gzip, headers: {Accept-Encoding: "gzip, deflate, br"}}
   bom: {http: POST /bom}

@@ -11,8 +11,7 @@ const routes = {
   'GET /health': () => 200,
   'POST /shelves': async () => ((await redis.setnx('shelf', 1)) ? 201 : 409),
   async 'POST /loans'() {
-    if (MODE === 'lost-update') await redis.set('loans', Number(await redis.get('loans')) + 1);
-    else await redis.incr('loans');
+    await redis.incr('loans');
     return 201;
   },
   'POST /returns'() {

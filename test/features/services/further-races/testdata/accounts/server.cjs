@@ -1,4 +1,4 @@
-// Two accounts in memory, which answer 409 if funds are lacking. FLAW selects a bug, or a limit that a correct service may have.
+// Two accounts in memory, which answer 409 if funds are lacking. FLAW selects a bug, or a habit that a correct service may have.
 
 const { createServer } = require('node:http');
 const { json } = require('node:stream/consumers');
@@ -11,8 +11,7 @@ let updates = 0;
 
 function change(account, amount) {
   if (FLAW === 'locked' && ++updates > 5 && account === 'ann') return 409;
-  const sum = FLAW === 'wraps' ? (balances[account] + amount) | 0 : balances[account] + amount;
-  if (FLAW === 'narrow column' && Math.abs(sum) >= 2 ** 31) return 500;
+  const sum = balances[account] + amount;
   if (sum < 0) return 409;
   balances[account] = sum;
   return 200;

@@ -1,8 +1,7 @@
 // An API that queues charges, and a JetStream worker with an ack_wait of 8 s.
-// BUG is ack-first or twice. The modes none, lease and timer are correct: a lease of 6 s ends before any redelivery.
+// With BUG=twice, the worker applies a redelivered charge again.
 const { createServer } = require('node:http');
 const { json } = require('node:stream/consumers');
-const { setTimeout: sleep } = require('node:timers/promises');
 const { connect } = require('nats');
 const { Pool } = require('pg');
 
@@ -12,12 +11,6 @@ pool.on('error', () => {}).on('connect', (db) => db.on('error', () => {}));
 
 async function handle(message) {
   const { key, amount } = message.json();
-  if (BUG === 'ack-first') await message.ackAck();
-  if (BUG === 'timer') await sleep(700);
-  if (BUG === 'lease') {
-    const claim = `INSERT INTO leases VALUES ($1, now() + '6s') ON CONFLICT (key) DO UPDATE SET until = excluded.until WHERE leases.until < now()`;
-    if ((await pool.query(claim, [key])).rowCount === 0) return message.ack();
-  }
   if (BUG === 'twice') await pool.query('UPDATE accounts SET owed = owed + $1', [amount]);
   else
     await pool.query(

@@ -14,4 +14,3 @@ members:
     worker: {command: "node {folder}/app.cjs", env: {BUG: "{config.bug}"}}
     db: {use: postgres, schema: ./schema.sql}
     broker: {use: nats}
-compare: {ignore: [leases]}

@@ -10,7 +10,7 @@ tolerates: {loss: true, crashes: false}
 limits: {patience: 20s}
 members:
   ports: [http]
-  inheritEnv: [STARTS_FILE]
+  inheritEnv: []
   env: {PORT: "{port.http}", MODE: "{config.mode}"}
   command: exec node {folder}/app.cjs
   groups:

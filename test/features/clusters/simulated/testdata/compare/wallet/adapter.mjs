@@ -8,7 +8,6 @@ let previous = Promise.resolve();
 export default {
   open: ({ host, ports }) => `http://${host}:${ports.http}`,
   async invoke(api, { type }, { config }) {
-    if (config.mode === 'idle-adapter') return {};
     if (config.mode !== 'locking-adapter') return send(api, type);
     previous = previous.then(() => send(api, type));
     return previous;

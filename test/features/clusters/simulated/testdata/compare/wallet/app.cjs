@@ -14,22 +14,9 @@ const modes = {
   'lost-update': async () => redis.set('total', Number(await redis.get('total')) + 5),
   // A held write does not block the reads, which have their own connection.
   'split-update': async () => writer.set('total', Number(await redis.get('total')) + 5),
-  'two-writes': () => modes.atomic().then(() => redis.incr('receipts')),
-  retries: () => modes.atomic().catch(() => sleep(300).then(modes.retries)),
-  // This is correct, but restoring the store does not reset it.
-  cached: () => redis.set('total', (total += 5)),
-  // This is correct too, and exits only if the store is restored.
-  watchful: async () => (await modes.atomic()) >= (total += 5) - 5 || process.exit(1),
-  exits: () => modes.atomic().catch(() => process.exit(1)),
-  // Fresh members never get this far.
-  'wears-out': () => (++total > 12 ? process.exit(1) : modes.atomic()),
-  'stays-broken': () => modes.atomic().catch(() => (modes[MODE] = modes.dead)()),
   timer: () => void setTimeout(modes.atomic, 4000),
-  'pops-job': () => redis.lpush('jobs', 5),
   'hangs-once': () => (++total === 2 ? modes.dead() : modes.atomic()),
   dead: () => new Promise(() => {}),
-  'locking-adapter': () => (redis ? modes.atomic() : modes.memory()),
-  memory: () => (total += 5),
   async 'memory-race'() {
     const before = total;
     await sleep(5);
@@ -37,17 +24,6 @@ const modes = {
   },
 };
 
-async function work() {
-  const queue = connect().on('error', () => {});
-  for (;;)
-    await queue
-      .brpop('jobs', 0)
-      .then(() => sleep(50))
-      .then(modes.atomic)
-      .catch(() => {});
-}
-
-if (MODE === 'pops-job') work();
 if (MODE === 'registers') redis.incr('starts');
 if (MODE === 'resets') redis.set('total', 0);
 createServer(async ({ method }, response) => {

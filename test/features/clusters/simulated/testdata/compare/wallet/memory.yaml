@@ -1,6 +1,6 @@
 name: memory-wallet
 adapter: ./adapter.mjs
-config: {mode: memory}
+config: {mode: memory-race}
 operations: {pay: {}, total: {readOnly: true, weight: 0}}
 finalRead: total
 limits: {patience: 10s}
