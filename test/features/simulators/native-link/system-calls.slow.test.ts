@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statfsSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -75,21 +75,15 @@ function simulate(
 
 const resultsOf = (lines: readonly string[]) => lines.map((line) => line.replace(/.*[:=] /, ''));
 
-const TMPFS_MAGIC = 0x01021994;
-const isInMemory = statfsSync(folder).type === TMPFS_MAGIC;
-
 for (const probe of findInSources(
   SOURCES.filter((name) => name !== 'simulated.c'),
   /(?<=^PROBE\()\w+/gm,
 )) {
-  (probe === 'direct_io' && isInMemory ? test.skip : testNative)(
-    `the link agrees with the kernel: ${probe}`,
-    async () => {
-      const expected = runOnKernel(probe);
-      expect(expected.at(-1)).toBe('done');
-      for (const seed of [1, 2, 3]) expect(simulate(probe, seed)).toEqual(expected);
-    },
-  );
+  testNative(`the link agrees with the kernel: ${probe}`, async () => {
+    const expected = runOnKernel(probe);
+    expect(expected.at(-1)).toBe('done');
+    for (const seed of [1, 2, 3]) expect(simulate(probe, seed)).toEqual(expected);
+  });
 }
 
 test('every call that the link handles has a probe', () => {
@@ -119,6 +113,14 @@ testNative('optional calls fail as on a kernel or file system without them', asy
   expect(resultsOf(simulate('absent_calls'))).toEqual([
     ...Array(20).fill('Function not implemented'),
     ...['Invalid argument', 'Operation not supported', 'Operation not supported', 'done'],
+  ]);
+});
+
+testNative('direct I/O must be aligned, as on ext4', async () => {
+  const error = 'Invalid argument';
+  expect(resultsOf(simulate('direct_io'))).toEqual([
+    ...[error, '0', '4096', error, error, error, error, '4096'],
+    ...['0', '100', '0', error, '4196', '0', 'done'],
   ]);
 });
 

@@ -3,27 +3,6 @@
 #include <sys/eventfd.h>
 #include <sys/xattr.h>
 
-static char aligned[8192] __attribute__((aligned(4096)));
-
-// The test skips this one if the kernel would run it in memory.
-PROBE(direct_io) {
-  int fd = open("a", O_RDWR | O_CREAT | O_DIRECT, 0644);
-  CALL(write, fd, aligned, 100);
-  CALL(write, fd, aligned, 0);
-  CALL(write, fd, aligned, 4096);
-  CALL(pwrite64, fd, aligned, 4096, 100);
-  CALL(pwritev, fd, ((struct iovec[]){{aligned, 4096}, {aligned, 7}}), 2, 0);
-  CALL(pread64, fd, aligned, 100, 0);
-  CALL(pread64, fd, aligned, 4096, 1);
-  CALL(pread64, fd, aligned, 8192, 0);
-  CALL(fcntl, fd, F_SETFL, 0);
-  CALL(write, fd, aligned, 100);
-  CALL(fcntl, fd, F_SETFL, O_DIRECT | O_APPEND);
-  CALL(pwrite64, fd, aligned, 4096, 0);
-  CALL(pread64, fd, aligned, 8192, 0);
-  CALL(read, fd, aligned, 4096);
-}
-
 static aio_context_t context;
 
 // Submits a request, and shows its event.
