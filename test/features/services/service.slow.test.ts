@@ -36,3 +36,8 @@ testWith(BOOKINGS)(`that example finds ${BUGS.join(', ')}`, async () => {
   const failed = expect.arrayContaining(['causal-order', 'read-your-writes', 'mutual-exclusion']);
   expect(await runExample(...BUGS)).toEqual({ code: 1, failed });
 });
+
+testWith(BOOKINGS)('that example finds READ_ONE_BY_ONE', async () => {
+  const failed = expect.arrayContaining(['snapshot-consistency']);
+  expect(await runExample('READ_ONE_BY_ONE')).toEqual({ code: 1, failed });
+});
