@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { cpSync } from 'node:fs';
+import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { clusterOf } from '../../src/features/clusters/adapter/api/members.js';
@@ -11,6 +11,7 @@ import { openSystemFile } from '../../src/run/open-system.js';
 import { checkInSimulation } from '../../src/run/simulate-in-memory.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { runCli } from '../support/cli/run-cli.js';
+import { buildStore, writeStoreScenario, writeStoreSystem } from '../support/disk/stores.js';
 import {
   createDatabaseStarter,
   findMissingStarterServer,
@@ -54,11 +55,11 @@ async function tryGrpc(folder: string): Promise<string | undefined> {
   return /^FAIL +rules\/applied-once/.test(out) ? undefined : out + err;
 }
 
-/** Runs the bank on hashicorp/raft. It must violate `rule` with the bug that the scenario is named for, and pass without. */
-async function tryGoRaft(folder: string, bug: string, rule: string): Promise<string | undefined> {
+/** Runs a program of examples/go-raft. It must violate `rule` with the bug that the scenario is named for, and pass without. */
+async function tryGoRaft(folder: string, program: string, bug: string, rule: string): Promise<string | undefined> {
   const example = join(PACKAGE_ROOT, 'examples', 'go-raft');
   function run(args: string) {
-    const node = ['--node', `go run -C ${example} ./hashicorp-bank ${args}`, '--transport', 'stdio'];
+    const node = ['--node', `go run -C ${example} ./${program} ${args}`, '--transport', 'stdio'];
     return runCli(['run', join(example, 'scenarios', `${bug}.yaml`), ...node, '--out', folder]);
   }
   const correct = await run('');
@@ -66,6 +67,58 @@ async function tryGoRaft(folder: string, bug: string, rule: string): Promise<str
   const { code, out, err } = await run(`--bug ${bug}`);
   return code === 1 && out.includes(rule) ? undefined : `expected ${rule}, but got: ${out}${err}`;
 }
+
+async function tryCommand(folder: string, args: string[], expected: RegExp): Promise<string | undefined> {
+  const { out, err } = await runCli([...args, '--verbose', '--out', join(folder, 'runs')]);
+  return expected.test(out.replace(/\s+/g, ' ')) ? undefined : `expected ${expected}, but got: ${out}${err}`;
+}
+
+/** The service connects only once, so it must start after its replicated servers have recovered. */
+function tryReplicatedGroups(folder: string, host: string): Promise<string | undefined> {
+  const file = join(folder, 'scenario.yaml');
+  const workload = { clients: 2, think: '200ms', duration: '2s' };
+  const faults = [
+    { at: '1500ms', for: '10ms', crash: 'n0' },
+    { at: '1500ms', for: '100ms', crash: ['broker1', 'cache1', 'db1'] },
+  ];
+  writeFileSync(file, JSON.stringify({ system: join(TESTDATA, 'groups/replicated.yaml'), host, workload, faults }));
+  return tryCommand(folder, ['run', file], /^PASS/);
+}
+
+function tryMariadbService(folder: string, autocommit: number, expected: RegExp): Promise<string | undefined> {
+  const flags = [
+    '--only',
+    'pay + fault',
+    '--sim',
+    '--jobs',
+    '1',
+    '--no-shrink',
+    '--config',
+    `autocommit=${autocommit}`,
+  ];
+  return tryCommand(folder, ['conform', join(TESTDATA, 'mysql/system.yaml'), ...flags], expected);
+}
+
+async function tryLibraft(folder: string): Promise<string | undefined> {
+  const command = `${buildStore(folder, 'libraft')} {number} {host} {port.client} $(echo {each:{address.peer}} | tr , ' ')`;
+  const system = writeStoreSystem(folder, '', { count: 3, ports: ['client', 'peer'], command });
+  const file = writeStoreScenario(folder, system, {
+    workload: { clients: 3, think: '20ms', duration: '5s', calm: 'all' },
+    faults: [
+      { at: '1500ms', for: '200ms', crash: 'all' },
+      { at: '3500ms', for: '200ms', 'power-loss': 'all' },
+    ],
+  });
+  return tryCommand(folder, ['run', file, '--sim', '--seed', '1'], /^PASS.* 2 of 2 faults hit/);
+}
+
+/** The scenarios of examples/postgresql that no test runs. */
+const POSTGRESQL_REPORTS = {
+  'scenarios/serializable': /^PASS/,
+  'scenarios/crash': /^PASS/,
+  'scenarios/lost-commit-replies': /^PASS.* \d+ in doubt/,
+  'bugs/asynchronous-commit': /acknowledged transfer c1-1 .* was lost.*crash/,
+};
 
 async function tryStarter(folder: string, name: StarterCase, isSimulated: boolean): Promise<string | undefined> {
   const missing = findMissingStarterServer(name);
@@ -98,7 +151,32 @@ export const SERVER_TRIALS = new Map<string, ServerTrial>([
     (name) => [`real time: ${name}`, (folder: string) => tryStarter(folder, name, false)] as const,
   ),
   ...CRASHED_SERVERS.map((server) => [`crash: ${server}`, (folder: string) => tryCrash(folder, server)] as const),
+  ['crash: libraft', tryLibraft],
   ['lost reply: grpc-go', tryGrpc],
-  ['hashicorp/raft: local-read', (folder) => tryGoRaft(folder, 'local-read', 'linearizability/no-order')],
-  ['hashicorp/raft: unsynced-vote', (folder) => tryGoRaft(folder, 'unsynced-vote', 'invariants/monotonic')],
+  [
+    'hashicorp/raft: local-read',
+    (folder) => tryGoRaft(folder, 'hashicorp-bank', 'local-read', 'linearizability/no-order'),
+  ],
+  [
+    'hashicorp/raft: unsynced-vote',
+    (folder) => tryGoRaft(folder, 'hashicorp-bank', 'unsynced-vote', 'invariants/monotonic'),
+  ],
+  [
+    'etcd/raft: read-before-apply',
+    (folder) => tryGoRaft(folder, 'etcd-kv', 'read-before-apply', 'linearizability/no-order'),
+  ],
+  // The library panics when the leader commits an entry that a follower has lost.
+  ['etcd/raft: send-before-sync', (folder) => tryGoRaft(folder, 'etcd-kv', 'send-before-sync', 'protocol/died')],
+  ['replicated groups: simulated', (folder) => tryReplicatedGroups(folder, 'sim')],
+  ['replicated groups: real time', (folder) => tryReplicatedGroups(folder, 'nats')],
+  ['mariadb service: autocommit', (folder) => tryMariadbService(folder, 1, /not-atomic.*crash after INSERT payments/)],
+  ['mariadb service: transaction', (folder) => tryMariadbService(folder, 0, /1 passed/)],
+  ...Object.entries(POSTGRESQL_REPORTS).map(
+    ([name, expected]) =>
+      [
+        `postgresql example: ${name}`,
+        (folder: string) =>
+          tryCommand(folder, ['run', join(PACKAGE_ROOT, 'examples/postgresql', `${name}.yaml`)], expected),
+      ] as const,
+  ),
 ]);

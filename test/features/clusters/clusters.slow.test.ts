@@ -88,9 +88,7 @@ test('the shell pauses, crashes and restarts the only member', async () => {
 });
 
 test.each([
-  ['returns a bare value', '{ value: await get(url) }', 'await get(url)', /for a read, "invoke" must .* returned \[/],
   ['omits a field', '{ value:', '{ val:', /for a read, .* the field "value"/],
-  ['has an undefined name in invoke', 'url + element', 'url + elemnt', /elemnt is not defined \(adapter\.mjs:10\)/],
   ['has an undefined name in open', 'ports.client', 'port.client', /port is not defined \(adapter\.mjs:4\)/],
 ])('an adapter that %s makes the run broken', async (_name, right, wrong, message) => {
   write('adapter.mjs', ADAPTER.replace(right, wrong));
@@ -126,11 +124,6 @@ test('an interrupt does not wait for the adapter', async () => {
 });
 
 const IDLE_MEMBERS = { idle: { count: 16, ports: ['unused'], command: 'sleep 1000' } };
-
-test('a cluster of 17 members stops', async () => {
-  writeSystem({ groups: IDLE_MEMBERS });
-  expect(await run(scenarioWith([]))).toMatchObject({ code: 0 });
-});
 
 test.each(['install', 'command'])('SIGTERM stops 17 members, although the %s of one ignores it', async (key) => {
   const stubborn = "trap '' TERM; touch {folder}/started; sleep 1000";

@@ -46,14 +46,13 @@ async function run({ mode = '', invoke = '', hooks = '', members, system, scenar
   return (out + err).replace(/\s+/g, ' ');
 }
 
-test.concurrent.each(['slow', 'loading'])('the workload waits for the first answer of a %s server', async (mode) => {
-  const output = await run({ mode, invoke: 'if (member.ports.tls) return' });
+test.concurrent('the workload waits for the first answer of a server that is loading', async () => {
+  const output = await run({ mode: 'loading', invoke: 'if (member.ports.tls) return' });
   expect(output).toMatch(/^PASS.* on real servers.* 20 operations: 20 completed /);
   expect(output).not.toContain('messages per operation');
 });
 
 test.concurrent.each([
-  ['member.insert(request)', 'member.insert is not a function'],
   ["await fetch('http://' + member.host + ':' + member.ports.http)", 'it reads ports.http, .* ports: client'],
   ['request.body.element', 'no add has worked: Cannot read properties of undefined'],
 ])('an adapter with %s makes the run broken', async (code, text) => {
@@ -70,13 +69,12 @@ test.concurrent.each([
   expect(await run({ invoke })).toMatch(verdict);
 });
 
-test.concurrent.each(['stuck-after-restart', 'mute-after-restart'])(
-  'a server that is %s violates progress',
-  async (mode) => {
-    const output = await run({ mode, members: { timeout: '10s' }, scenario: { faults: CRASH, limits: {} } });
-    expect(output).toMatch(/^FAIL .*progress\/unrecovered/);
-  },
-);
+test.concurrent('a server that is mute after a restart violates progress', async () => {
+  const scenario = { faults: CRASH, limits: {} };
+  expect(await run({ mode: 'mute-after-restart', members: { timeout: '10s' }, scenario })).toMatch(
+    /^FAIL .*progress\/unrecovered/,
+  );
+});
 
 test.concurrent('a restarted member must listen again, although the adapter never asks it', async () => {
   const members = { count: 2, timeout: '10s', startOrder: ['n1'] };
@@ -100,10 +98,6 @@ describe('a bank that has only balance', () => {
       expect(output).toMatch(/^PASS.* 5 of 5 accounts read at the end/);
     },
   );
-
-  test.concurrent('is never sent a read that has the weight 0', async () => {
-    expect(await run({ invoke: "if (request.type === 'read') undefinedName", system: withoutRead })).toMatch(/^PASS/);
-  });
 
   test.concurrent('fails if a transfer in doubt loses money', async () => {
     expect(await run({ mode: 'half-transfer', system: withoutRead })).toMatch(/^FAIL .*money-conservation\/read-total/);

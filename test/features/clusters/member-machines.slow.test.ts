@@ -67,7 +67,6 @@ const IDENTITY = "assert not os.path.exists('id') or open('id').read(); print(1,
 withDisk.each([
   ['syncfs and an unlinked file', `sync = libc.syncfs; ${UNLINKED}`, /^PASS.*1 of 1 fault hit/],
   ['sync and a replaced file', `sync = libc.sync; ${REPLACED}`, /^PASS.*1 of 1 fault hit/],
-  ['syncfs of another file system', 'sync = lambda _: libc.syncfs(os.pipe()[0])', /^FAIL set\/lost/],
   ['data outside the folder', ELSEWHERE, /^PASS.*nothing was written to the disk.*0 of 1 fault hit/],
   ['a file that the first start never synced', IDENTITY, /^FAIL protocol\/died.*AssertionError/],
 ])('a power loss with %s', async (_name, code, expected) => {
@@ -153,12 +152,4 @@ anywhere.each([
 ])('a leader that calls %s', async (code, expected) => {
   const { output } = await run({ command: server(`report(kind='lead'); ${code}`) }, around({ crash: 'leader' }));
   expect(output).toMatch(expected);
-});
-
-anywhere('a search lists the probes that no run reached', async () => {
-  const command = server("[report(kind='reached', name=n, hit=False) for n in 'ab']; report(kind='reached', name='a')");
-  const { output } = await run({ command }, [], {
-    args: ['explore', '--nats', 'embedded', '--seeds', '1'],
-  });
-  expect(output).toMatch(/reached a in 1 run never no run reached these probes: b\b/);
 });

@@ -42,20 +42,8 @@ async function expectFailure(scenario: string, explanation: RegExp): Promise<voi
   expect(code).toBe(1);
 }
 
+// The campaign `simulated-servers` runs the other scenarios of this example.
 describe('PostgreSQL', () => {
-  testWithPostgres('passes at SERIALIZABLE', async () => {
-    await expectPass(example('postgresql/scenarios/serializable.yaml'));
-  });
-
-  testWithPostgres('passes with a crash', async () => {
-    await expectPass(example('postgresql/scenarios/crash.yaml'));
-    expect(readRunFile('n1.member.log')).toContain('automatic recovery in progress');
-  });
-
-  testWithPostgres('passes with lost COMMIT replies', async () => {
-    expect(await expectPass(example('postgresql/scenarios/lost-commit-replies.yaml'))).toMatch(/\d+ in doubt/);
-  });
-
   testWithPostgres('loses an update at READ COMMITTED', () =>
     expectFailure(example('postgresql/bugs/read-committed.yaml'), /Expected a1=8\b.* lost update/),
   );
@@ -68,10 +56,6 @@ describe('PostgreSQL', () => {
     await expectPass(join(out, 'control.yaml'));
     expect(readRunFile('n1.member.log')).toContain('could not serialize access');
   });
-
-  testWithPostgres('loses an acknowledged transfer in a crash with synchronous_commit=off', () =>
-    expectFailure(example('postgresql/bugs/asynchronous-commit.yaml'), /acknowledged transfer c1-1 .* was lost.*crash/),
-  );
 });
 
 describe('the HTTP service', () => {

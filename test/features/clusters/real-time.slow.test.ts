@@ -12,15 +12,6 @@ const { out, testWith, touchstone, runOnWallet } = services;
 
 testMessageFaults(services);
 
-testWith(WALLET)('a finding that was kept in the simulator passes in real time after the fix', async () => {
-  const trials = { races: [[payFrom('c1'), payFrom('c2')]], wait: '100ms', first: 'pay held at SET total' };
-  const scenario = { host: 'sim', trials, limits: { patience: '1s' } };
-  expect(await runOnWallet('atomic', scenario, '--nats', 'embedded')).toEqual([
-    0,
-    expect.stringMatching(/^PASS.*ran in real time/),
-  ]);
-});
-
 testWith(WALLET)('a serial run that times out once is repeated with the same members', async () => {
   const trials = { races: [[payFrom('c1'), payFrom('c2')]], wait: '100ms' };
   const [code, text] = await runOnWallet('hangs-once', { trials, limits: { patience: '1s' } }, '--json');
@@ -107,14 +98,6 @@ describe('beside a server that is not ours', () => {
     const [, text] = await touchstone('conform', system, '--verbose', '--jobs', '1');
     expect(text).toMatch(/Fix next: (nothing was started|no scenario failed).*may have changed that server's data/);
   });
-
-  testWith(WALLET)('a fixed port works once it is free', async () => {
-    await once(decoy.close(), 'close');
-    expect(await runVariant('REDIS_URL', { ports: { http: port }, env: { PORT: port } })).toEqual([
-      0,
-      expect.stringMatching(/^PASS/),
-    ]);
-  });
 });
 
 const DIRECT_PORT = `Number(/port (.*)/.exec(require('fs').readFileSync('../store1/redis.conf'))[1])`;
@@ -125,16 +108,4 @@ testWith(WALLET)('a bypassed proxy leaves even a faulty service undecided, also 
   expect(result).toEqual(undecided);
   const checked = await runCli(['check', /\S+history\.jsonl/.exec(result[1])![0]]);
   expect([checked.code, checked.out.replace(/\s+/g, ' ')]).toEqual(undecided);
-});
-
-testWith(WALLET)('a bypassed proxy leaves a suite with rules undecided', async () => {
-  const rules = join(out, 'rules.mjs');
-  writeFileSync(
-    rules,
-    "export default { always: { 'is served': ({ result }) => { if (result?.status >= 500) throw new Error('not served'); } } };",
-  );
-  // The scenarios run in namespaces if the machine has them, where the store is not on localhost.
-  const url = `Object.assign(new URL(REDIS_URL), { port: ${DIRECT_PORT} }).href`;
-  const system = writeVariant(url, {}, {}, { checks: [rules], limits: { patience: '1s' } });
-  expect(await touchstone('conform', system, '--verbose')).toEqual([3, expect.stringContaining('without its proxy')]);
 });

@@ -20,13 +20,6 @@ export const CORRECT_LOGS = [
   'syncfs',
 ];
 
-/** The styles with a bug that a search must find. */
-export const BUGGY_LOGS = {
-  'commit-one-sync': 'a record and its commit record share one sync',
-  'no-checksum': 'a record has no checksum',
-  'unsynced-identity': 'the first start never syncs a file',
-};
-
 const COMPILER_ARGUMENTS = {
   logs: ['server.c', 'logs.c'],
   sqlite: ['server.c', 'sqlite.c', '-lsqlite3'],

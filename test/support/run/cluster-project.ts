@@ -10,14 +10,12 @@ export interface ClusterProject {
   scenario: object;
   /** Executable files, by path. */
   files?: Record<string, string>;
-  /** The command and its flags. The scenario follows them. */
-  args?: string[];
 }
 
 /** Runs the command line on a copy of testdata/members within `parent`. The output has no line breaks. */
 export async function runClusterProject(
   parent: string,
-  { members, system, scenario, files, args = ['run'] }: ClusterProject,
+  { members, system, scenario, files }: ClusterProject,
 ): Promise<{ code: number; output: string; folder: string }> {
   const folder = mkdtempSync(join(parent, 'project-'));
   cpSync(join(PACKAGE_ROOT, 'test/contracts/testdata/members'), folder, { recursive: true });
@@ -34,6 +32,6 @@ export async function runClusterProject(
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), text, { mode: 0o755 });
   }
-  const { code, out, err } = await runCli([...args, join(folder, 'scenario.yaml'), '--out', join(folder, 'runs')]);
+  const { code, out, err } = await runCli(['run', join(folder, 'scenario.yaml'), '--out', join(folder, 'runs')]);
   return { code, output: (out + err).replace(/\s+/g, ' '), folder };
 }

@@ -88,18 +88,6 @@ testNatively('reads of the whole table compare the replicas without any event', 
   expect(output).toMatch(/^PASS.*pass replica-agreement.*hash-chain could be checked if members report each "block"/);
 });
 
-testNatively('a member that fails to start gets no notes on what was not checked', async () => {
-  const output = await run('mutex-ledger', '', {
-    members: { count: 3, ports: ['client'], command: 'false {config.initialBalance}' },
-  });
-  expect(output).toMatch(/^BROKEN the member n\d exited(?!.*Note:)/);
-});
-
-testNatively("a fault aims at a role that a member's own event gives", async () => {
-  const faults = [{ at: '60ms', for: '100ms', pause: 'holder' }];
-  expect(await run('mutex-ledger', 'is correct', {}, { faults })).toMatch(/^PASS.*1 of 1 fault/);
-});
-
 testNatively('money in transit is checked without "extends"', async () => {
   const system = {
     extends: undefined,

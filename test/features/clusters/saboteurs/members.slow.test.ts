@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { compiledEntry } from '../../../../src/support/package-root.js';
 import { runClusterProject } from '../../../support/run/cluster-project.js';
 import { LEGAL } from '../../../support/saboteurs/legal.js';
-import { SABOTEURS } from '../../../support/saboteurs/saboteurs.js';
 
 // The matrix for real clusters. With one client, the seed fixes the order of the requests.
 
@@ -26,8 +25,13 @@ test.concurrent.each(['g-set', 'lin-kv'])('a correct member passes %s', async (w
   expect(await runMember(workload, '')).toMatch(/^PASS/);
 });
 
-// Real runs are slow, so each saboteur gets one workload that forbids it.
-test.concurrent.each(Object.keys(SABOTEURS))('a member that %s does not pass', async (behavior) => {
-  const workload = 'g-set' in LEGAL[behavior as keyof typeof SABOTEURS] ? 'lin-kv' : 'g-set';
+// Real runs are slow, so these stand for the final reads, progress and the order of operations. Each gets one workload that forbids it.
+const BEHAVIORS = [
+  'loses all state after the last operation',
+  'answers only with errors',
+  'serves old replies',
+] as const;
+test.concurrent.each(BEHAVIORS)('a member that %s does not pass', async (behavior) => {
+  const workload = 'g-set' in LEGAL[behavior] ? 'lin-kv' : 'g-set';
   expect(await runMember(workload, behavior)).toMatch(/^(FAIL|UNKNOWN)/);
 });

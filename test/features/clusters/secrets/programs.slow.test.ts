@@ -128,30 +128,19 @@ testUnlessMissing(
   expect(saved).not.toMatch(/[:/"][\da-f]{32}[@"]/);
 });
 
-describe('the comparison in real time', () => {
-  const testRedis = testUnlessMissing(probeProgram('Redis', parent, 'redis-server', '--version'));
-
-  async function conform(argument: string, flags: string[]) {
+testUnlessMissing(probeProgram('Redis', parent, 'redis-server', '--version'))(
+  'the comparison does not try the digits of a stored secret as a counter',
+  async () => {
     const cwd = mkdtempSync(join(parent, 'project-'));
-    const command = `node ${TESTDATA}/counter.cjs ${argument}`;
+    const command = `node ${TESTDATA}/counter.cjs`;
     const system = serviceWith({ command, inheritEnv: ['DEPLOY_TOKEN'], groups: { cache: { use: 'redis' } } });
     writeFileSync(join(cwd, 'system.yaml'), JSON.stringify(system));
-    const { out } = await startCliProcess(['conform', 'system.yaml', '--verbose', '--jobs', '1', ...flags], {
-      cwd,
-      env,
-    }).ended;
-    const files = globSync('runs/**', { cwd, absolute: true });
-    return { text: out.replace(/\s+/g, ' '), saved: files.map((file) => readFileSync(file, 'utf8')).join('\n') };
-  }
-
-  testRedis('names a missing login, although the service hides the error', async () => {
-    const { text } = await conform('anonymous', ['--dry-run']);
-    expect(text).toMatch(/cache1 refused n1, which did not log in.*REDIS_PASSWORD/);
-  });
-
-  testRedis('does not try the digits of a stored secret as a counter', async () => {
-    const { saved } = await conform('', ['--only', 'look + look']);
+    const args = ['conform', 'system.yaml', '--verbose', '--jobs', '1', '--only', 'look + look'];
+    await startCliProcess(args, { cwd, env }).ended;
+    const saved = globSync('runs/**', { cwd, absolute: true })
+      .map((file) => readFileSync(file, 'utf8'))
+      .join('\n');
     expect(saved).toContain(`{"token":"${'*'.repeat(env.DEPLOY_TOKEN.length)}"}`);
     expect(saved).not.toContain('made-up');
-  });
-});
+  },
+);

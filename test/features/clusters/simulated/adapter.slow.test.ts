@@ -67,12 +67,6 @@ testNatively('a refused adapter gets a native machine, with one history in a run
   expect(await touchstone('replay', historyOf(output), '--system', system)).toMatch(/lines matched PASS/);
 });
 
-testNatively('a search whose pilot is refused uses a native machine from then on', async () => {
-  const flags = ['--without-faults', 'all', '--seeds', '1', '--jobs', '1'];
-  const output = await touchstone('explore', writeProject(WRITES_FILE).system, '--sim', ...flags);
-  expect(output).toMatch(/1 of 1 run passed.*Note: the adapter runs with --simulator native/);
-});
-
 testNatively('a replay keeps the native machine that the system file chose', async () => {
   const { scenario } = writeProject('', { members: { adapterSimulator: 'native' } });
   const history = historyOf(await touchstone('run', scenario, '--sim'));

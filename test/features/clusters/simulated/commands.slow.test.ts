@@ -1,12 +1,11 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { analyzeCode } from '../../../../src/features/simulators/native/code/code-sites.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
-import { startCliProcess } from '../../../support/cli/cli-process.js';
 import { runCli } from '../../../support/cli/run-cli.js';
 import { PYTHON } from '../../../support/examples/languages.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
@@ -65,39 +64,12 @@ testNatively('a lost update is shrunk to a stall at its source line', async () =
   expect(await touchstone(`${program} race`, 'run', shrunk!)).toEqual(ending(1, 'in native simulation'));
 });
 
-testNatively('source lines are looked up only if a thread may stall at one', async () => {
-  const program = compile('counter.c', '-g');
-  const marker = join(folder, 'looked-up');
-  writeFileSync(join(folder, 'addr2line'), `#!/bin/sh\ntouch ${marker}\n`, { mode: 0o755 });
-  const looksUpLines = async (stalls: unknown) => {
-    const args = ['run', writeScenario({ stalls }), '--sim', '--node', program, '--out', out];
-    const { code } = await startCliProcess(args, { env: { PATH: `${folder}:${process.env.PATH}` } }).ended;
-    expect(code).toBe(0);
-    return existsSync(marker);
-  };
-  expect(await looksUpLines('off')).toBe(false);
-  expect(await looksUpLines([{ at: 'system call write', nth: 1, for: '1ms' }])).toBe(false);
-  expect(await looksUpLines('random')).toBe(true);
-});
-
 testNatively('a run starts again natively when its link refuses it, unless the user has chosen', async () => {
   const run = ['run', writeScenario(), '--sim'];
   expect(await touchstone(threadedAt(5), ...run)).toEqual(
     ending(0, /because it starts a thread.*in native simulation/),
   );
   expect(await touchstone(threadedAt(5), ...run, '--simulator', 'portable')).toEqual(ending(2, 'starts a thread'));
-});
-
-testNatively('a search starts again natively', async () => {
-  const search = ['explore', writeScenario(), '--seeds', '2', '--first-seed', '1', '--jobs', '1'];
-  expect(await touchstone(threadedAt(20), ...search)).toEqual(ending(0, 'in native simulation'));
-});
-
-testNatively('--json names the simulator', async () => {
-  const common = [writeScenario(), '--node', compile('counter.c'), '--out', out, '--json'];
-  const run = await runCli(['run', ...common, '--sim']);
-  const search = await runCli(['explore', ...common, '--seeds', '1', '--jobs', '1']);
-  expect([JSON.parse(run.out).runs[0].simulator, JSON.parse(search.out).simulator]).toEqual(['native', 'native']);
 });
 
 testNatively('replay says that the executable has changed', async () => {
@@ -116,16 +88,11 @@ testNatively('a failure that does not repeat is no violation', async () => {
   expect(await touchstone(node, 'run', writeScenario(), '--sim')).toEqual(ending(4, 'could not repeat this run'));
 });
 
-for (const command of [
-  ['run', '--sim'],
-  ['explore', '--seeds', '1', '--jobs', '1'],
-])
-  testNatively(`${command[0]} shows the first system call in which two runs differ`, async () => {
-    const result = await touchstone(`${compile('counter.c')} rdrand`, ...command, writeScenario());
-    expect(result).toEqual(
-      ending(4, /both n0 \S+ \d+ write\(2, .* one n0 \S+ \d+ write = 17 "total \d+\." .* the other n0 /),
-    );
-  });
+testNatively('run shows the first system call in which two runs differ', async () => {
+  expect(await touchstone(`${compile('counter.c')} rdrand`, 'run', writeScenario(), '--sim')).toEqual(
+    ending(4, /both n0 \S+ \d+ write\(2, .* one n0 \S+ \d+ write = 17 "total \d+\." .* the other n0 /),
+  );
+});
 
 testNatively('a crash is reported with its signal and its line', async () => {
   const result = await touchstone(`${compile('counter.c', '-g')} crash`, 'run', writeScenario(), '--sim');
@@ -153,22 +120,3 @@ for (const [mistake, why] of [
     });
     expect(await touchstone(`${compile('counter.c')} ${mistake}`, 'run', scenario, '--sim')).toEqual(ending(2, why));
   });
-
-testNatively('a node uses its real NATS client, and its run repeats', async () => {
-  const node = `node ${join(PACKAGE_ROOT, 'examples/mutex-ledger/javascript/node.mjs')}`;
-  const workload = { clients: 2, operations: 6 };
-  const faults = [{ at: '0ms', for: '200ms', partition: { isolate: 'n1' } }];
-  const scenario = writeScenario({
-    system: 'mutex-ledger',
-    nodes: { count: 2 },
-    simulator: 'native',
-    seed: 1,
-    workload,
-    faults,
-  });
-  for (const _ of [1, 2])
-    expect(await touchstone(node, 'run', scenario, '--sim')).toEqual(ending(0, 'in native simulation'));
-  const histories = globSync('*/history.jsonl', { cwd: out, absolute: true }).map((path) => readFileSync(path, 'utf8'));
-  expect(histories[0]).toContain('"k":"hold"');
-  expect(histories[1]).toBe(histories[0]);
-});

@@ -1,19 +1,8 @@
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { planGeneratedSource } from '../../../../bench/generated-source.js';
-import { violatedRules } from '../../../../checkers/verdict/expected-verdict.js';
-import { scenarioOfSeed } from '../../../../src/features/search/explore/scenario-source.js';
-import { checkInSimulation } from '../../../../src/run/simulate-in-memory.js';
 import { runCli } from '../../../support/cli/run-cli.js';
-import {
-  BUGGY_LOGS,
-  buildStore,
-  CORRECT_LOGS,
-  createPowerLosses,
-  writeStoreScenario,
-  writeStoreSystem,
-} from '../../../support/disk/stores.js';
+import { buildStore, createPowerLosses, writeStoreScenario, writeStoreSystem } from '../../../support/disk/stores.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
 import { skipConfirmations } from '../../../support/run/skip-confirmations.js';
@@ -121,33 +110,8 @@ const CASES: [name: string, style: string, scenario: object, expected: RegExp][]
 for (const [name, style, scenario, expected] of CASES)
   testNatively(name, async () => expect(await run(systemOf(style), scenario)).toMatch(expected));
 
-for (const style of CORRECT_LOGS)
+// The campaign `power-losses` runs every correct style, and real stores.
+for (const style of ['append', 'commit', 'rename', 'mmap', 'aio'])
   testNatively(`a correct log passes many power losses: ${style}`, async () => {
     expect(await run(systemOf(style), manyPowerLosses(true))).toMatch(/^PASS/);
   });
-
-for (const [style, bug] of Object.entries(BUGGY_LOGS))
-  testNatively(`a search finds that ${bug}`, async () => {
-    const source = await planGeneratedSource(systemOf(style));
-    let rules: string[] = [];
-    for (let seed = 1; seed <= 50 && rules.length === 0; seed++)
-      rules = violatedRules(checkInSimulation(scenarioOfSeed(source, seed)).checks);
-    expect(rules.join()).toMatch(/set\/unexpected|protocol\/died/);
-  });
-
-const lacksRaft = existsSync('/usr/include/raft/uv.h') ? undefined : 'libraft-dev is not installed';
-
-testUnlessMissing(missing ?? lacksRaft)("Canonical's Raft library passes crashes, and repeats", async () => {
-  const command = `${buildStore(parent, 'libraft')} {number} {host} {port.client} $(echo {each:{address.peer}} | tr , ' ')`;
-  const system = writeStoreSystem(parent, '', { count: 3, ports: ['client', 'peer'], command });
-  const output = await run(system, {
-    workload: { clients: 3, think: '20ms', duration: '5s', calm: 'all' },
-    faults: [
-      { at: '1500ms', for: '200ms', crash: 'all' },
-      { at: '3500ms', for: '200ms', 'power-loss': 'all' },
-    ],
-  });
-  expect(output).toMatch(/^PASS.* 2 of 2 faults hit/);
-  const history = /history (\S+\.jsonl)/.exec(output)![1]!;
-  expect(await touchstone('replay', history, '--system', system)).toMatch(/lines matched PASS/);
-});

@@ -59,24 +59,13 @@ const simulate = (folder: string) => touchstone('run', join(folder, 'load.yaml')
 const replay = async (history: string, folder: string) =>
   (await touchstone('replay', history, '--system', join(folder, 'system.yaml'))).text;
 
-for (const [members, variables] of [[{}, { LANG: 'de_DE.UTF-8', UNRELATED: '1' }]])
-  testNatively(`a failure repeats for another user in another folder, with ${JSON.stringify(members)}`, async () => {
-    const { history } = await simulate(writeProject(members, CRASH));
-    expect(readFileSync(history, 'utf8')).not.toContain(parent);
-    const HOME = mkdtempSync(join(parent, 'home-'));
-    Object.assign(process.env, { USER: 'ada', LOGNAME: 'ada', HOME, PATH: `${HOME}:${original.PATH}` }, variables);
-    expect(await replay(history, writeProject(members, CRASH))).toMatch(/^1 .*The violation is reproduced/);
-  });
-
-testNatively('a failure repeats in another checkout of its executable', async () => {
-  const [first, second] = [1, 2].map(() => {
-    const folder = writeProject({ command: `{folder}/env ${SERVE}` }, CRASH);
-    cpSync('/usr/bin/env', join(folder, 'env'), { dereference: true });
-    return folder;
-  });
-  const { history } = await simulate(first!);
-  expect(readFileSync(history, 'utf8')).toContain('"./env"');
-  expect(await replay(history, second!)).toMatch(/^1 .*The violation is reproduced/);
+testNatively('a failure repeats for another user in another folder', async () => {
+  const { history } = await simulate(writeProject({}, CRASH));
+  expect(readFileSync(history, 'utf8')).not.toContain(parent);
+  const HOME = mkdtempSync(join(parent, 'home-'));
+  const variables = { USER: 'ada', LOGNAME: 'ada', HOME, LANG: 'de_DE.UTF-8', UNRELATED: '1' };
+  Object.assign(process.env, variables, { PATH: `${HOME}:${original.PATH}` });
+  expect(await replay(history, writeProject({}, CRASH))).toMatch(/^1 .*The violation is reproduced/);
 });
 
 testNatively('a violation is gone after a fix in an imported module, but not after a change of variables', async () => {

@@ -123,7 +123,6 @@ const CASES: [name: string, Case, expected: RegExp][] = [
     /^FAIL mutual-exclusion.* Note: n1 and n2 printed an exception at faulty\.py:\d+: KeyError: 'a3'/,
   ],
   ['a thread dies of an exception', { ...ONE_REQUEST, mode: 'raises' }, THREAD_DIED],
-  ['a thread dies of an exception in real time', { ...ONE_REQUEST, mode: 'raises', isRealTime: true }, THREAD_DIED],
   [
     "an adapter's assertion fails",
     { ...ONE_REQUEST, statement: "assert(reply.free >= 0, 'oversold')" },

@@ -19,24 +19,10 @@ const folder = mkdtempSync(join(tmpdir(), 'groups-'));
 afterAll(discardPooledProcesses);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-async function expectPass(system: string, host: string, duration: string, faults: object[]): Promise<void> {
+testGroups('Redis and PostgreSQL keep acknowledged writes through a slow disk and torn writes', async () => {
   const file = join(folder, 'scenario.yaml');
-  const workload = { clients: 2, think: '200ms', duration };
-  writeFileSync(file, JSON.stringify({ system: join(DATA, system), host, workload, faults }));
-  const { out, err } = await runCli(['run', file, '--out', folder]);
-  expect(out + err).toMatch(/^PASS/);
-}
-
-for (const host of ['sim', 'nats'])
-  testGroups(`a service that connects only once waits for replicated servers on the host ${host}`, () =>
-    expectPass('replicated.yaml', host, '2s', [
-      { at: '1500ms', for: '10ms', crash: 'n0' },
-      { at: '1500ms', for: '100ms', crash: ['broker1', 'cache1', 'db1'] },
-    ]),
-  );
-
-testGroups('Redis and PostgreSQL keep acknowledged writes through a slow disk and torn writes', () =>
-  expectPass('system.yaml', 'sim', '8s', [
+  const workload = { clients: 2, think: '200ms', duration: '8s' };
+  const faults = [
     { at: '0ms', for: '3s', 'slow-sync': 'cache1', by: '1200ms' },
     { at: '2900ms', for: '50ms', crash: 'cache1' },
     { at: '4s', 'torn-write': ['cache1', 'db1'] },
@@ -45,5 +31,8 @@ testGroups('Redis and PostgreSQL keep acknowledged writes through a slow disk an
       for: '50ms',
       'power-loss': node,
     })),
-  ]),
-);
+  ];
+  writeFileSync(file, JSON.stringify({ system: join(DATA, 'system.yaml'), host: 'sim', workload, faults }));
+  const { out, err } = await runCli(['run', file, '--out', folder]);
+  expect(out + err).toMatch(/^PASS/);
+});

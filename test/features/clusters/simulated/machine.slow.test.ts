@@ -1,5 +1,4 @@
-import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { allowSnapshots, isRestored } from '../../../../src/features/simulators/native/snapshot-runs.js';
@@ -8,7 +7,7 @@ import { openScenario } from '../../../../src/run/open-scenario.js';
 import { checkInSimulation } from '../../../../src/run/simulate-in-memory.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
-import { probeProgram, testUnlessMissing } from '../../../support/external-programs.js';
+import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
 import { skipConfirmations } from '../../../support/run/skip-confirmations.js';
 
@@ -119,26 +118,6 @@ testNatively('members have their variables in the simulator and in real time', a
   });
   for (const flags of [['--sim'], []]) expect(await touchstone('run', scenario, ...flags)).toMatch(/^PASS/);
 });
-
-testUnlessMissing(probeNativeLink(), probeProgram('OpenSSL', '.', 'openssl', 'version'))(
-  'a new certificate needs a date, which a failure names and a replay keeps',
-  async () => {
-    const flags = '-x509 -newkey ed25519 -nodes -keyout key.pem -out cert.pem -subj /CN=test';
-    execFileSync('openssl', ['req', ...flags.split(' ')], { cwd: parent, stdio: 'ignore' });
-    const verify = `openssl verify -CAfile ${parent}/cert.pem ${parent}/cert.pem`;
-    const note = 'may not be valid at the simulated date, 2024-01-01T00:00:00Z. Set "date"';
-    const command = `${verify} && ${SERVE}`;
-    expect(await simulate({ command })).toContain(note);
-    expect(await simulate({ command: `test -e up && exec ${verify}; touch up; ${SERVE}` })).toMatch(
-      RegExp(`^FAIL.*${note}`),
-    );
-
-    const history = /^PASS.*history (\S+\.jsonl)/.exec(await simulate({ command, date: 'today' }))![1]!;
-    expect(readFileSync(history, 'utf8')).toMatch(/"date":"\d{4}-\d\d-\d\dT23:59:00Z"/);
-    const { system } = writeProject({ command, date: '2001-01-01' });
-    expect(await touchstone('replay', history, '--system', system)).toContain('lines matched PASS');
-  },
-);
 
 test.each([
   [{ date: '2026-02-30' }, '"2026-02-30" is not a date from 1980 to 2080'],

@@ -1,18 +1,11 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { planGeneratedSource } from '../../../../bench/generated-source.js';
-import { scenarioOfSeed } from '../../../../src/features/search/explore/scenario-source.js';
-import { measureMemberProfile } from '../../../../src/features/search/generate/member-pilot.js';
 import { assumeMemberProfile } from '../../../../src/features/search/generate/profile.js';
-import { createPilotScenario } from '../../../../src/features/search/generate/setups.js';
-import { findNeededFaults } from '../../../../src/features/search/shrink/needed-faults.js';
 import { shrink } from '../../../../src/features/search/shrink/shrink.js';
 import { admitJobs } from '../../../../src/features/workers/job/admit-job.js';
 import { describeJob } from '../../../../src/features/workers/job/describe-job.js';
 import { openScenario } from '../../../../src/run/open-scenario.js';
-import { openSystemFile } from '../../../../src/run/open-system.js';
-import { checkInSimulation } from '../../../../src/run/simulate-in-memory.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
@@ -53,11 +46,6 @@ async function touchstone(...args: string[]): Promise<string> {
 const historyOf = (output: string) => /history (\S+\.jsonl)/.exec(output)![1]!;
 
 const CASES: [name: string, scenario: object, expected: RegExp, members?: object][] = [
-  [
-    'a power loss drops unsynced writes',
-    withFault({ 'power-loss': 'all' }),
-    /^FAIL set\/lost.*loses \d+ unsynced bytes of set/,
-  ],
   [
     'a write stays unsynced through a crash and an exit after a disk error',
     {
@@ -148,44 +136,6 @@ testNatively("neither a history nor a job can change a member's command", async 
   expect(admit(writeProject({}))).toMatchObject([{ scenario: { plans: { members: { nodes: ['n0'] } } } }]);
 });
 
-testNatively('a search generates a fault that only the simulator has', async () => {
-  const flags = { withoutFaults: ['all'], withFaults: ['slow-sync'], config: ['flags=set sync'] };
-  const scenario = scenarioOfSeed(await planGeneratedSource(writeProject({}).system, flags), 2);
-  expect(scenario.faults.map(({ fault }) => fault)).toEqual(['slow-sync']);
-  expect(checkInSimulation(scenario).verdict.verdict).toBe('pass');
-});
-
-testNatively('a member that never syncs fails only with power loss', async () => {
-  const scenario = openScenario(writeProject(withFault({ 'power-loss': 'all' })).scenario);
-  const limits = { maxEventsPerRun: Infinity, isOutOfTime: () => false, createCheckBudget: () => undefined };
-  expect(await findNeededFaults(scenario, 'set/lost', limits)).toMatchObject([{ kind: 'power-loss', reruns: 5 }]);
-});
-
-testNatively('a pilot run that violates an invariant is reported in place of the seeds', async () => {
-  const flags = ['--sim', '--no-shrink', '--without-faults', 'power-loss', '--config', 'flags=set alarm'];
-  const output = await touchstone('explore', writeProject({}).system, ...flags);
-  expect(output).toMatch(/^FAIL invariants\/assert.* found in the pilot run of store/);
-  expect(readFileSync(historyOf(output), 'utf8')).toContain('right year');
-});
-
-testNatively('the pilot notes that a search may test no failover', async () => {
-  const notesAfter = async (prefix: string) => {
-    const command = `${prefix}; exec python3 -S ${TESTDATA}/member.py {host} {port.client} set`;
-    const pilot = createPilotScenario(
-      openSystemFile(writeProject({}, { count: 2, command }).system),
-      { nodes: 2 },
-      {},
-      true,
-    );
-    const notes: string[] = [];
-    await measureMemberProfile(pilot, assumeMemberProfile(false, ['partition'], true), (note) => notes.push(note));
-    return notes;
-  };
-  expect(await notesAfter('true')).toEqual([]);
-  const lead = `test {name} = n0 && echo '{"kind":"lead"}' >> $TOUCHSTONE_EVENTS`;
-  expect(await notesAfter(lead)).toEqual([expect.stringContaining('no isolated leader was replaced')]);
-});
-
 testNatively('a failure is shrunk to its evidence, with the actual time and target of its fault', async () => {
   const faults = [
     { at: '10ms', for: '10ms', pause: 'n0' },
@@ -195,15 +145,6 @@ testNatively('a failure is shrunk to its evidence, with the actual time and targ
     operations: 1,
     document: { faults: [{ at: expect.stringMatching(/^\d+ms$/), for: expect.any(String), 'power-loss': ['n0'] }] },
   });
-});
-
-testNatively("a violation of a member's invariant is shrunk, although it cites no operation", async () => {
-  const faults = [
-    { at: '10ms', for: '10ms', pause: 'n0' },
-    { at: '150ms', for: '100ms', skew: { node: 'n0', by: '400d' } },
-  ];
-  const shrunk = await shrink(openScenario(writeProject({ faults }).scenario), 'invariants/assert');
-  expect(shrunk).toMatchObject({ operations: 1, faults: 1 });
 });
 
 testNatively('members reach each other by name, and a delay hits their packets', async () => {

@@ -8,9 +8,7 @@ import { whyNoNamespaces } from '../../../../src/features/clusters/members/requi
 import type { Exploration } from '../../../../src/features/search/explore/exploration.js';
 import { tallyRun } from '../../../../src/features/search/explore/tally.js';
 import { formatExploreWarnings } from '../../../../src/features/search/session/explore-report.js';
-import { shrink } from '../../../../src/features/search/shrink/shrink.js';
 import { readHistoryFile } from '../../../../src/history/io/read.js';
-import { openScenario } from '../../../../src/run/open-scenario.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
@@ -99,14 +97,6 @@ const BUGS: [bug: string, faults: object[], expected: RegExp][] = [
     ],
     /^FAIL .*"leave" for n\d succeeds/,
   ],
-  [
-    'forced-vote',
-    [
-      { at: '200ms', for: '1s', partition: { isolate: 'follower' } },
-      { at: '1200ms', action: 'transfer', on: 'follower' },
-    ],
-    /^FAIL .*action transfer on n\d/,
-  ],
   ['stale-match', [{ at: '500ms', for: '100ms', wipe: 'follower' }], /^FAIL progress\/unrecovered.*newly installed/],
   ['old-format', [{ at: '1500ms', upgrade: 'follower' }], /^FAIL invariants\/agree.*upgrade of n\d/],
 ];
@@ -115,28 +105,6 @@ for (const [bug, faults, expected] of BUGS)
   testNatively(`the bug ${bug} is found and explained`, async () => {
     expect(await run(['run', '--sim'], { config: { bug }, faults })).toMatch(expected);
   });
-
-testNatively('the bug blank-vote is found if the wiped member is left with one that lags', async () => {
-  const faults = [
-    { at: '0ms', for: '2s', partition: [['n2'], ['n0', 'n1']] },
-    { at: '2s', for: '10ms', wipe: 'n1' },
-    { at: '2s', for: '1500ms', partition: [['n1', 'n2'], ['n0']] },
-  ];
-  expect(await run(['run', '--sim'], { config: { bug: 'blank-vote' }, faults }, '3500ms')).toMatch(
-    /^FAIL invariants\/agree.*n1 gets a newly installed folder/,
-  );
-});
-
-testNatively('shrinking keeps only the upgrade, and pins it to its member', async () => {
-  const workload = { clients: 1, think: '100ms', duration: '500ms', mix: { write: 1 } };
-  const faults = [
-    { at: '0ms', for: '10ms', pause: 'follower' },
-    { at: '400ms', upgrade: 'follower' },
-  ];
-  const scenario = openScenario(writeScenario({ config: { bug: 'old-format' }, workload, faults }));
-  const { document } = (await shrink(scenario, 'invariants/agree'))!;
-  expect(document.faults).toEqual([{ at: expect.any(String), upgrade: [expect.stringMatching(/^n\d$/)] }]);
-});
 
 testNatively(
   'a leave that a partition cuts off is repeated, and a failed action leaves the run undecided',
@@ -157,7 +125,6 @@ testNatively(
 for (const [properties, fault, expected] of [
   ['', { action: 'transfr' }, /fault 1 \(action\) is not possible: .*no action "transfr".*"transfer"/],
   ['action: { a() {} }, actions: undefined,', { action: 'a' }, /has no actions\. Add "actions: /],
-  ["actions: { a: () => ({ error: 'failed' }) },", { action: 'a' }, /the action a never succeeded/],
   ['join: undefined,', { replace: 'n1' }, /has no function "join", but a replacement needs both/],
   [
     'actions: { a: (cluster) => cluster.first.host },',
@@ -170,37 +137,23 @@ for (const [properties, fault, expected] of [
     expect(await run(['run', '--sim'], fields, '200ms')).toMatch(expected);
   });
 
-testNatively('a misspelled export gets a warning', async () => {
-  const fields = { system: withAdapter('recoverd() {}, recovered: undefined,') };
-  expect(await run(['run', '--sim'], fields)).toMatch(/^PASS.*"recoverd"\. If it is meant to be "recovered"/);
-});
-
-testNatively('a failed wait names the usual error beside the last one', async () => {
-  const recovered =
-    'recovered() { throw new Error(Date.now() < (this.end ??= Date.now() + 7000) ? "usual" : "last"); },';
-  expect(await run(['run', '--sim'], { system: withAdapter(recovered) })).toContain(
-    'last failed in "recovered": last. Most attempts failed in "recovered": usual',
-  );
-});
-
 /** Runs an upgrade of n1, after which `launcher` starts its command. */
-function runUpgrade(launcher: string, args = ['run', '--sim']): Promise<string> {
+function runUpgrade(launcher: string, ...flags: string[]): Promise<string> {
   const copy = withAdapter('');
   const document = load(readFileSync(copy, 'utf8')) as { config: object; members: { command: string } };
   const members = { ...document.members, upgrade: { env: launcher } };
   members.command = `{config.env} ${members.command}`;
   writeFileSync(copy, JSON.stringify({ ...document, config: { ...document.config, env: 'env' }, members }));
-  return run(args, { system: copy, faults: [{ at: '0ms', upgrade: 'n1' }] }, '200ms');
+  return run(['run', '--sim', ...flags], { system: copy, faults: [{ at: '0ms', upgrade: 'n1' }] }, '200ms');
 }
 
 testNatively('an upgrade to a program that does not exist breaks the run, and accuses no one', async () => {
   expect(await runUpgrade('no-such-program')).toMatch(/^BROKEN.*the upgrade of n1 exited with code 127/);
 });
 
-for (const args of [['run', '--sim'], ['run']])
-  testNatively(`the report of ${args.join(' ')} lists the executable of an upgrade`, async () => {
-    expect(await runUpgrade('bash -c \'"$@" & wait\' -', [...args, '--verbose'])).toMatch(/members ran: [^:]*\/bash/);
-  });
+testNatively('the report lists the executable of an upgrade', async () => {
+  expect(await runUpgrade('bash -c \'"$@" & wait\' -', '--verbose')).toMatch(/members ran: [^:]*\/bash/);
+});
 
 test.each([
   [

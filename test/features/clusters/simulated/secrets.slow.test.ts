@@ -49,34 +49,32 @@ function findLeaks({ folder, out, err }: Awaited<ReturnType<typeof execute>>): s
   );
 }
 
-// Each host gets one of the two verdicts, and one search has workers.
-describe.each([
-  { place: 'in simulation', host: '--sim', word: 'bug', verdict: 'fail', expected: 1, seeds: 2 },
-  { place: 'in real time', host: '--nats embedded', word: 'hello', verdict: 'pass', expected: 0, seeds: 1 },
-])('$place', ({ host, word, verdict, expected, seeds }) => {
-  testNatively('variables that look like secrets change no verdict', async () => {
-    const values = '1234 51234 true pass fail n1 verdict invariants offset'.split(' ');
-    const env = {
-      DATABASE_URL: 'postgres://postgres:postgres@localhost/test',
-      ...Object.fromEntries(values.map((value, i) => [`DB${i}_PASSWORD`, value])),
-    };
-    const { code, out, folder } = await execute('run', saying(word), host, env);
-    const [{ history, checks }] = JSON.parse(out).runs;
-    expect(checks).toContainEqual(expect.objectContaining({ checker: 'invariants', verdict }));
-    expect(readFileSync(join(folder, 'a.xml'), 'utf8')).toContain(' name="invariants"');
-    const checked = await startCliProcess(['check', history, '--system', system], { env }).ended;
-    expect([code, checked.code]).toEqual([expected, expected]);
-  });
+testNatively('variables that look like secrets change no verdict', async () => {
+  const values = '1234 51234 true pass fail n1 verdict invariants offset'.split(' ');
+  const env = {
+    DATABASE_URL: 'postgres://postgres:postgres@localhost/test',
+    ...Object.fromEntries(values.map((value, i) => [`DB${i}_PASSWORD`, value])),
+  };
+  const { code, out, folder } = await execute('run', saying('bug'), '--sim', env);
+  const [{ history, checks }] = JSON.parse(out).runs;
+  expect(checks).toContainEqual(expect.objectContaining({ checker: 'invariants', verdict: 'fail' }));
+  expect(readFileSync(join(folder, 'a.xml'), 'utf8')).toContain(' name="invariants"');
+  const checked = await startCliProcess(['check', history, '--system', system], { env }).ended;
+  expect([code, checked.code]).toEqual([1, 1]);
+});
 
+testNatively("no log or report of a search with workers has a member's secrets", async () => {
+  const result = await execute('explore', saying('leak'), '--sim --seeds 2 --jobs 2 --save-failures OUT/kept', PLANTED);
+  expect([result.code, findLeaks(result)]).toEqual([1, []]);
+});
+
+describe.each([
+  ['in simulation', '--sim'],
+  ['in real time', '--nats embedded'],
+])('%s', (_, host) => {
   testNatively("no log or report of a run has a member's secrets", async () => {
     const pcap = host === '--sim' ? ' --pcap OUT/a.pcapng' : '';
     const result = await execute('run', saying('leak'), `${host} --verbose --csv OUT/a.csv${pcap}`, PLANTED);
-    expect([result.code, findLeaks(result)]).toEqual([1, []]);
-  });
-
-  testNatively('nor has a search', async () => {
-    const keep = host === '--sim' ? ' --save-failures OUT/kept' : '';
-    const result = await execute('explore', saying('leak'), `${host} --seeds ${seeds} --jobs ${seeds}${keep}`, PLANTED);
     expect([result.code, findLeaks(result)]).toEqual([1, []]);
   });
 

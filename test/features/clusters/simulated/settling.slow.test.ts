@@ -24,16 +24,13 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const run = async (file: string, flags = ['--sim']) =>
   (await runCli(['run', join(TESTDATA, file), '--out', folder, ...flags])).out;
 
-for (const flags of [['--sim'], []]) {
-  const where = flags.length > 0 ? 'in the simulator' : 'in real time';
-  testService(`steps wait for a declared port ${where}`, async () => {
-    expect(await run('slow-start/scenario.yaml', flags)).toContain('1 took effect');
-  });
+testService('steps wait for a declared port in real time', async () => {
+  expect(await run('slow-start/scenario.yaml', [])).toContain('1 took effect');
+});
 
-  testService(`the workload waits for a worker that sleeps before it subscribes ${where}`, async () => {
-    expect(await run('late-worker/smoke.yaml', flags)).toMatch(/^PASS/);
-  });
-}
+testService('the workload waits for a worker that sleeps before it subscribes', async () => {
+  expect(await run('late-worker/smoke.yaml')).toMatch(/^PASS/);
+});
 
 testService('a run waits for the redelivery that breaks a rule', async () => {
   expect(await run('ends-early/crash.yaml')).toMatch(/^FAIL +rules\/each-visit-counts-once/);

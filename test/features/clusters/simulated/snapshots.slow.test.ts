@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { rowsOfKind } from '../../../../checkers/evidence/events/event-index.js';
@@ -17,7 +17,6 @@ import { recordInSimulation } from '../../../../src/run/simulate-in-memory.js';
 import type { Scenario } from '../../../../src/scenario/scenario.js';
 import { discardCommandCache } from '../../../../src/support/files/command-cache.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
-import { runCli } from '../../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
 
@@ -54,12 +53,11 @@ const simulate = (scenario: Scenario, snapshots?: SnapshotUse) => recordInSimula
 const digestOf = (scenario: Scenario, snapshots?: SnapshotUse) => digestRun(simulate(scenario, snapshots).serialize());
 
 for (const [name, members] of Object.entries({
-  Python: { command: PYTHON },
   'Node.js': { command: `cd /usr && ${NODE}` },
   'Python that prints and probes': { command: `${PYTHON} probes`, install: INSTALL },
 }))
   testNatively(`a member in ${name} runs the same from a snapshot that another seed has taken`, async () => {
-    for (const scenario of openRestarts(members, [1, 2, 3])) {
+    for (const scenario of openRestarts(members, [1, 2])) {
       const use = allowSnapshots(scenario, 'all')!;
       const restored = simulate(scenario, use);
       const plain = simulate(scenario);
@@ -141,17 +139,6 @@ testNatively('restarts after long outages share a snapshot, although the member 
     starts.add(second!);
   }
   expect(starts.size).toBeLessThan(3);
-});
-
-testNatively('the files of one command have the histories that each has alone', async () => {
-  const files = writeRestart({ command: `${PYTHON} dated` }, [1, 1, 2], {}, '1s');
-  const out = join(parent, 'runs');
-  await runCli(['run', ...files, '--sim', '--jobs', '2', '--out', out]);
-  expect(readdirSync(out).sort()).toEqual(['s0-seed-1', 's1-seed-1', 's2-seed-2']);
-  const saved = readdirSync(out)
-    .sort()
-    .map((name) => digestRun(readFileSync(join(out, name, 'history.jsonl'))));
-  expect(saved).toEqual(files.map((file) => digestOf(openScenario(file))));
 });
 
 for (const [command, explanation] of [

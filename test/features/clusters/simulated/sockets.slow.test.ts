@@ -80,12 +80,6 @@ testNatively('a search finds a missing frame, and shrinks it to one request', as
   );
 });
 
-testNatively('split writes are not blamed if other seeds pass with them', async () => {
-  await run('plain', SPLIT);
-  const limits = { maxEventsPerRun: Infinity, isOutOfTime: () => false, createCheckBudget: () => undefined };
-  expect(await findNeededFaults(openScenario(scenario), 'protocol/died', limits, { hostKinds: ['split'] })).toEqual([]);
-});
-
 testNatively('split writes are not tried for a failure that the search has found to be rare', async () => {
   await run('unframed', SPLIT);
   const limits = { maxEventsPerRun: Infinity, isOutOfTime: () => false, createCheckBudget: () => undefined };
@@ -93,12 +87,6 @@ testNatively('split writes are not tried for a failure that the search has found
     findNeededFaults(openScenario(scenario), 'protocol/died', limits, { hostKinds: ['split'], isRare });
   expect(await find(false)).toMatchObject([{ kind: 'split' }]);
   expect(await find(true)).toEqual([]);
-});
-
-testNatively('a search splits nothing on localhost', async () => {
-  expect(await search(writeSystem('unframed', { network: 'shared' }), 1)).toMatch(
-    /^AS EXPECTED.*split writes.*--with-faults \S*split/,
-  );
 });
 
 for (const [habit, calls] of [

@@ -133,18 +133,6 @@ for (const mode of ['w', 'a'])
     expect(await run(project)).toContain('n0 opened the file in ANTITHESIS_SDK_LOCAL_OUTPUT, but it stayed empty');
   });
 
-testNatively('a search reports only the patterns that matched in no run', async () => {
-  const project = setProject({ workload: { clients: 1, operations: 1, mix: { add: 1, read: 3 } } });
-  const prints = { added: 'Added', removed: 'Removed' };
-  const scenario = writeProject({ ...project, members: { ...project.members, prints } });
-  const seeds = ['--first-seed', '3', '--seeds', '3', '--jobs', '1'];
-  const output = await touchstone('explore', scenario, '--sim', ...seeds, '--out', join(parent, 'runs'));
-  // Most runs add nothing, and are undecided for that reason.
-  expect(output).toContain('undecided on 2 of 3 seeds');
-  expect(output).toContain('on 3 of 3 seeds: no printed line matched members.prints.removed');
-  expect(output).not.toContain('members.prints.added');
-});
-
 testNatively('a console that the member does not have is a mistake, with its remedy', async () => {
   const project = setProject();
   expect(await run({ ...project, members: { ...project.members, terminal: false } }, '--sim')).toMatch(

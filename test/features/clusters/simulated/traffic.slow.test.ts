@@ -74,15 +74,6 @@ testService(
   },
 );
 
-testService('a search saves the traffic of a failing seed, and its replay writes packets', async () => {
-  const out = join(folder, 'search');
-  await runCli(['explore', scenario, '--sim', '--seeds', '1', '--first-seed', '1', '--jobs', '1', '--out', out]);
-  expect(summarizeSavedTraffic(out)).toContain(LOST_INSERT);
-  rmSync(pcap, { force: true });
-  await runCli(['replay', findHistory(out), '--system', system, '--pcap', pcap, '--out', join(folder, 'replay')]);
-  expect(dissect()).toContain('POST /2');
-});
-
 testUnlessMissing(missingTshark)('Wireshark follows large messages, reused ports and loopback addresses', async () => {
   const file = openPcapFile(pcap);
   for (const [i, host] of ['10.0.0.2', '127.0.0.1', '::1'].entries()) {

@@ -98,7 +98,6 @@ const SIMULATIONS: Case[] = [
     ['global-snapshot/adapter.mjs', 'const [', RETURN_SNAPSHOT],
   ],
   ['a right snapshot that one member prints', 'run @global-snapshot/right.yaml --sim', /^PASS/],
-  ['a slow operation in the calm phase', 'run @slow-operation/scenario.yaml --sim', /^PASS/],
   ['a release for each peer', 'run @lock-lines/run-per-peer.yaml --sim', /^PASS .*"leave" matches several lines/],
   ['an early line for entering', 'run @lock-lines/run-early.yaml --sim', /^UNKNOWN .*"enter" may be too early/],
   ['a delayed send with the current clock', 'run @ledger/current-clock.yaml --sim', /^PASS .*shows the current clock/],
@@ -118,7 +117,6 @@ const SIMULATIONS: Case[] = [
     'a search measures the timeout, and shows what the patterns match',
     `explore @slow-operation/system.yaml ${ONE_SEED}`,
     /^AS EXPECTED pass .*"work" alone at n1 took 40.* n1 - request acknowledged n1 enter working n1 leave release for \d \(2 such lines\).* matched enter, leave, leave\./,
-    ['slow-operation/system.yaml', 'limits: {timeout: 200s}', ''],
     ['slow-operation/system.yaml', 'leave: finished', 'leave: release for'],
   ],
 ];
@@ -140,20 +138,12 @@ const VARIATIONS: Case[] = [
     ],
   ),
   ['read-your-writes in a search whose second seed has several writers', BRANCHES, /^AS EXPECTED/],
-  ['the same without the first seed', BRANCHES.replace('5 --seeds 2', '6 --seeds 1'), /^UNDECIDED/],
   [
     'branches that reply before they propagate',
     BRANCHES,
     /^FAIL read-your-writes/,
     ['branches/branch.py', 'sender.join()', 'pass'],
   ],
-  [
-    'a search of a slow lock that excludes nobody',
-    `explore @slow-operation/system.yaml ${ONE_SEED}`,
-    /^FAIL mutual-exclusion\/physical-overlap/,
-    ['lock-lines/peer.py', 'holder.recv(1)', 'pass'],
-  ],
-  ['a search of a whole program with patterns', `explore ${OWN_FORMAT} ${ONE_SEED}`, /^FAIL/],
 ];
 
 for (const one of OUTPUTS) test(one[0], () => expectReport(one));

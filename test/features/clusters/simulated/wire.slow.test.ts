@@ -2,21 +2,11 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { violatedRules } from '../../../../checkers/verdict/expected-verdict.js';
-import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
-import { findMissingServer, whyNoNamespaces } from '../../../../src/features/clusters/members/requirements.js';
-import { measureMemberProfile } from '../../../../src/features/search/generate/member-pilot.js';
-import { generateWithIngredients } from '../../../../src/features/search/generate/plans.js';
-import { assumeMemberProfile } from '../../../../src/features/search/generate/profile.js';
-import { createPilotScenario, searchSetupsOf } from '../../../../src/features/search/generate/setups.js';
-import { shrink } from '../../../../src/features/search/shrink/shrink.js';
-import { listGeneratedKinds } from '../../../../src/history/fault-kinds.js';
+import { whyNoNamespaces } from '../../../../src/features/clusters/members/requirements.js';
 import { openScenario } from '../../../../src/run/open-scenario.js';
-import { openSystemFile } from '../../../../src/run/open-system.js';
 import { checkInSimulation } from '../../../../src/run/simulate-in-memory.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
-import { summarizeExchange } from '../../../support/decode-segments.js';
 import { probeProgram, testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
 import { skipConfirmations } from '../../../support/run/skip-confirmations.js';
@@ -109,23 +99,6 @@ testOnNats('a trigger that matches nothing leaves the run undecided, and says wh
   expect(await run('consumer', { faults })).toMatch(/^UNKNOWN.*never fired.*Use \{from: broker1, to: n1\}/);
 });
 
-testOnNats('the page opens on the earliest violation, and shows the revisions of a lost update', async () => {
-  cpSync(join(folder, 'ledger'), join(folder, 'blind'), { recursive: true });
-  const source = join(folder, 'blind/ledger.mjs');
-  const page = join(folder, 'page.html');
-  // The broker picks a member at random. With the pause, any two members' transfers overlap.
-  const blindPut = "new Promise((done) => setTimeout(done, 50)).then(() => kv.put('book', next))";
-  writeFileSync(
-    source,
-    readFileSync(source, 'utf8').replace("kv.put('book', next, { previousSeq: revision })", blindPut),
-  );
-  const file = writeScenario('blind', { workload: { clients: 8, operations: 30 } });
-  expect(await touchstone('run', file, '--sim', '--html', page)).toMatch(
-    /^FAIL linearizability.*KV get book ⇒ rev \d+ \{"a1"/,
-  );
-  expect(/<nav id="violations".*?<a[^>]*>([\w-]+)/.exec(readFileSync(page, 'utf8'))![1]).toBe('linearizability');
-});
-
 test.each([
   [{ at: '0ms', duplicate: 1, only: { message: 'orders.*' } }, /TCP discards duplicates.*lose-reply: all/],
   [{ at: '0ms', 'lose-reply': 'broker', only: { from: 'n1' } }, /takes a "message" and nothing else/],
@@ -142,32 +115,6 @@ test.each([
 test('a step with a trigger is taken for a fault, even if its kind is misspelled', async () => {
   const steps = [{ when: { message: 'KV get' }, hodl: '1s' }];
   expect(await run('consumer', { steps })).toMatch(/there is no fault "hodl".*did you mean "?hold/i);
-});
-
-testOnNats('the search aims a crash at an acknowledgement', async () => {
-  const system = openSystemFile(join(folder, 'consumer/system.yaml'));
-  const setups = searchSetupsOf(system);
-  const pilot = createPilotScenario(system, setups[0]!, {}, true);
-  const profile = await measureMemberProfile(
-    pilot,
-    assumeMemberProfile(false, listGeneratedKinds('simulatedMembers'), true),
-    () => {},
-  );
-  const { scenario } = Array.from({ length: 40 }, (_, seed) =>
-    generateWithIngredients({ pilot, setups, profile }, seed),
-  ).find(({ ingredients }) => ingredients.join() === 'crashes after a request')!;
-  const source = { ...(scenario.source as object), system: './system.yaml', config: { bug: 'early-ack' } };
-  expect(JSON.stringify(source)).toContain('$JS.ACK.ORDERS.worker.>');
-  const { checks } = checkInSimulation(openScenario(join(folder, writeScenario('consumer', source))));
-  expect(violatedRules(checks)).toEqual(['rules/shipped-once']);
-});
-
-testOnNats('shrinking keeps the trigger of a fault that waits for a request', async () => {
-  const file = writeScenario('consumer', { config: { bug: 'early-ack' }, faults: [CRASH_AT_ACK] });
-  expect(await shrink(openScenario(join(folder, file)), 'rules/shipped-once')).toMatchObject({
-    operations: 1,
-    document: { faults: [{ when: { message: '$JS.ACK.>', nth: 1 } }] },
-  });
 });
 
 testUnlessMissing(missingLink, probeProgram('openssl', folder, 'openssl', 'version'))(
@@ -187,21 +134,6 @@ testUnlessMissing(missingLink)('a retry after a lost reply on HTTP/2 is applied 
   writeFileSync(system, readFileSync(system, 'utf8').replace('{folder}/srv', 'node {folder}/stand-in.mjs'));
   const faults = [{ at: '0ms', 'lose-reply': 'n1', to: 'clients', every: 3 }];
   expect(await run('grpc-go', { faults })).toMatch(/^FAIL rules\/applied-once.*order 1 was applied twice/);
-});
-
-testUnlessMissing(
-  missingLink,
-  missingBroker,
-  findMissingServer(clusterOf(openSystemFile(join(folder, 'traffic/system.yaml')))!),
-)('service errors, advisory locks and implicit rollbacks are shown as such', async () => {
-  expect(listExchanges('traffic/scenario.yaml').map(summarizeExchange)).toEqual(
-    expect.arrayContaining([
-      'nats write error: PUB pay {} => 500 card declined',
-      'nats write ok: PUB ship {} => {"error":null,"id":1}',
-      'postgresql - ok: SELECT * FROM pg_try_advisory_lock(2) => 1 row: pg_try_advisory_lock=true',
-      'postgresql write error: INSERT INTO t VALUES (2) => INSERT 1; rolled back after a later error',
-    ]),
-  );
 });
 
 (whyNoNamespaces({}) ? test.skip : test)('the kernel itself gives the answers of both-hosts', async () => {

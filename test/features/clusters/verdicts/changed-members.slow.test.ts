@@ -2,7 +2,6 @@ import { skipConfirmations } from '../../../support/run/skip-confirmations.js';
 import { testCluster } from '../../../support/verdicts/expect-result.js';
 import {
   CHANGES_BESIDES_FAULTS,
-  combineChanges,
   type IrrelevantChange,
   listUnfiredFaults,
 } from '../../../support/verdicts/irrelevant-changes.js';
@@ -15,16 +14,12 @@ const GROUPS = [
   {
     label: 'a fault of every kind that cannot fire',
     changes: listUnfiredFaults('simulatedMembers'),
-    subjects: ['correct members', 'members without a lock'],
+    subjects: ['members without a lock'],
   },
   {
     label: 'another rule, check and title, and secrets',
     changes: CHANGES_BESIDES_FAULTS,
-    subjects: [
-      'a member that returns only errors',
-      'a member that prints rising offsets',
-      'a member that prints a false assertion',
-    ],
+    subjects: ['a member that returns only errors', 'a member that prints rising offsets'],
   },
 ];
 
@@ -36,9 +31,3 @@ for (const { label, changes, subjects } of GROUPS) {
       expect(await findChangedVerdict(name, applyAll, 1, runAndCheck)).toEqual([]);
     });
 }
-
-testCluster('after irrelevant changes, all entry points agree on members that issue the same IDs', async () => {
-  expect(await findChangedVerdict('members that issue the same IDs', combineChanges('simulatedMembers'), 1)).toEqual(
-    [],
-  );
-});

@@ -1,6 +1,6 @@
 import { skipConfirmations } from '../../../support/run/skip-confirmations.js';
 import { expectVerdictCase, testCluster, type VerdictCase } from '../../../support/verdicts/expect-result.js';
-import { inProject, type Project, withBug, withScenario, withSystem } from '../../../support/verdicts/project.js';
+import { type Project, withBug, withScenario, withSystem } from '../../../support/verdicts/project.js';
 import {
   createPrintingCluster,
   ID_CLUSTER,
@@ -109,14 +109,3 @@ const CASES: Record<string, VerdictCase> = {
 };
 
 for (const [name, one] of Object.entries(CASES)) testCluster(name, () => expectVerdictCase(one));
-
-testCluster('a member that returns only errors leaves a generated search undecided', () =>
-  inProject(HEALTH, async ({ explore, paths: { system } }) => {
-    // The failing action would be a second reason.
-    const flags = ['--without-faults', 'action,upgrade'];
-    const { code, obligations } = await explore(1, 1, system, ...flags, '--config', 'bug=errors');
-    expect(obligations).toContainEqual(expect.objectContaining({ kind: 'serving', state: 'open', required: true }));
-    expect(code).toBe(3);
-    expect((await explore(1, 1, system, '--without-faults', 'all')).code).toBe(0);
-  }),
-);

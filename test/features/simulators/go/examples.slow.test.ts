@@ -7,8 +7,7 @@ import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
 import { probeProgram, testUnlessMissing } from '../../../support/external-programs.js';
 
-const GO_RAFT = join(PACKAGE_ROOT, 'examples', 'go-raft');
-const testGo = testUnlessMissing(probeProgram('go and its modules', GO_RAFT, 'go', 'mod', 'download'));
+const testGo = testUnlessMissing(probeProgram('go', PACKAGE_ROOT, 'go', 'version'));
 
 const folder = mkdtempSync(join(tmpdir(), 'go-examples-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -16,26 +15,6 @@ afterAll(() => rmSync(folder, { recursive: true }));
 function run(scenario: string, node: string, ...flags: string[]) {
   return runCli(['run', scenario, '--node', node, '--transport', 'stdio', '--out', join(folder, 'runs'), ...flags]);
 }
-
-// A seed's schedule depends on the release of Go, so each scenario forces its bug on any schedule.
-// hashicorp-bank takes much longer to build, so the campaign `simulated-servers` runs it.
-describe('etcd-kv', () => {
-  const runScenarioOf = (bug: string, args = '') =>
-    run(join(GO_RAFT, 'scenarios', `${bug}.yaml`), `go run -C ${GO_RAFT} ./etcd-kv ${args}`);
-
-  testGo('recovers from a power failure', async () => {
-    expect(await runScenarioOf('send-before-sync')).toMatchObject({ code: 0 });
-  });
-
-  // With the second bug, the library panics when the leader commits an entry that this follower has lost.
-  for (const [bug, rule] of [
-    ['read-before-apply', 'linearizability/no-order'],
-    ['send-before-sync', 'protocol/died'],
-  ])
-    testGo(`violates ${rule} with --bug ${bug}`, async () => {
-      expect(await runScenarioOf(bug, `--bug ${bug}`)).toMatchObject({ code: 1, out: expect.stringContaining(rule) });
-    });
-});
 
 /** Returns the starter's folder. Its scenario gets few operations and nodes, to save time. */
 async function createStarter(system: string): Promise<string> {
@@ -49,6 +28,7 @@ async function createStarter(system: string): Promise<string> {
   return to;
 }
 
+// The programs of examples/go-raft take much longer to build, so the campaign `simulated-servers` runs them.
 describe('the Go starter', () => {
   for (const system of Object.keys(BANK_SYSTEMS))
     testGo(`of ${system} passes its scenario in the simulator`, async () => {

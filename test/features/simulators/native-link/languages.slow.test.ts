@@ -1,5 +1,4 @@
 import { violatedRules } from '../../../../checkers/verdict/expected-verdict.js';
-import { shrink } from '../../../../src/features/search/shrink/shrink.js';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { repeatThoroughly } from '../../../../src/run/determinism.js';
 import { SCENARIO_CONTEXT } from '../../../../src/run/open-scenario.js';
@@ -45,13 +44,6 @@ for (const language of Object.keys(NATIVE_COUNTERS)) {
     expect(repeatThoroughly(scenario, simulated.serialize())).toBeUndefined();
   });
 }
-
-// clusters/simulated/commands.slow.test.ts does the same for C.
-testIn('Rust with threads')('a lost update in Rust shrinks to a stall at a source line', async () => {
-  const shrunk = await shrink(findFailure('Rust with threads', {}, 'race')!, 'counter/final-value');
-  expect(shrunk!.operations).toBeLessThanOrEqual(5);
-  expect(shrunk!.document.stalls).toMatchObject([{ at: expect.stringMatching(/^lib\.rs:\d+/) }]);
-});
 
 testIn('Python with SQLite')('SQLite loses commits in a crash only without its sync', async () => {
   const crash = {

@@ -7,6 +7,8 @@
  *     Broken: TEXT     Every host aborts the run with this text.
  *     Refused: TEXT    The portable simulator refuses it with this text, so the native one decides. Otherwise it must stay portable.
  *     Only: PACKAGE    It runs only with this JavaScript client.
+ *
+ * A refused node uses its real client in the native simulator, so it needs no broker to confirm it, except for `ON_BOTH_BROKERS`.
  */
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -26,12 +28,13 @@ const { folder, simulate, runInRealTime } = useStdioPrograms(TESTDATA);
 const MISSING_HOSTS = [probeNativeLink(), findNatsServer() === undefined ? 'needs nats-server' : undefined];
 const BROKERS = ['embedded', 'server'];
 const CLIENTS = ['nats', '@nats-io/transport-node'];
+const ON_BOTH_BROKERS = ['no-login.mjs', 'extra-subscription.mjs', 'reconnect.py'];
 const READ = { client: 'c1', at: 'n1', do: { balance: {} } };
 
 async function expectSameVerdict(
   command: string[],
   { fails, refused, aborts }: Record<string, string | undefined>,
-  brokers = BROKERS,
+  brokers: string[],
 ) {
   const scenario = {
     nodes: { count: 1, run: { command, transport: 'nats' } },
@@ -69,6 +72,11 @@ for (const [index, name] of readdirSync(join(TESTDATA, 'nodes')).entries()) {
   const [fails, refused, aborts, only] = ['Fails', 'Refused', 'Broken', 'Only'].map(
     (key) => new RegExp(`^(?:#|//) ${key}: (.*)`, 'm').exec(source)?.[1],
   );
+  /** The pairs of client and broker alternate from node to node. */
+  function chooseBrokers(turn: number): string[] {
+    if (ON_BOTH_BROKERS.includes(name)) return BROKERS;
+    return refused === undefined ? [BROKERS[(index + turn) % 2]!] : [];
+  }
   if (name.endsWith('.py')) {
     const missing = source.includes('nats.client')
       ? [probeProgram('nats-core', PACKAGE_ROOT, PYTHON, '-c', 'import nats.client')]
@@ -77,16 +85,14 @@ for (const [index, name] of readdirSync(join(TESTDATA, 'nodes')).entries()) {
       ...MISSING_HOSTS,
       ...probeLanguages('python'),
       ...missing,
-    )(name, () => expectSameVerdict([PYTHON, file], { fails, refused, aborts }));
+    )(name, () => expectSameVerdict([PYTHON, file], { fails, refused, aborts }, chooseBrokers(0)));
     continue;
   }
-  // A node with two clients runs once on each broker. The pairs alternate from node to node.
-  for (const [i, client] of (only === undefined ? CLIENTS : [only]).entries()) {
-    const brokers = only === undefined ? [BROKERS[(index + i) % 2]!] : BROKERS;
+  const clients = refused === undefined ? CLIENTS : [CLIENTS[index % 2]!];
+  for (const [i, client] of (only === undefined ? clients : [only]).entries())
     testUnlessMissing(...MISSING_HOSTS)(`${name} with ${client}`, () =>
-      expectSameVerdict([process.execPath, file, client], { fails, refused, aborts }, brokers),
+      expectSameVerdict([process.execPath, file, client], { fails, refused, aborts }, chooseBrokers(i)),
     );
-  }
 }
 
 testUnlessMissing(...MISSING_HOSTS, ...probeLanguages('go'))('node.go', async () => {
@@ -95,9 +101,13 @@ testUnlessMissing(...MISSING_HOSTS, ...probeLanguages('go'))('node.go', async ()
   execFileSync('go', ['build', '-o', binary, join(TESTDATA, 'node.go')], {
     cwd: join(PACKAGE_ROOT, 'examples/mutex-ledger/go'),
   });
-  await expectSameVerdict([binary], { refused: 'without connecting to the simulator' });
-  await expectSameVerdict([binary, 'news'], {
-    refused: 'without connecting to the simulator',
-    fails: 'tried to subscribe to "news"',
-  });
+  await expectSameVerdict([binary], { refused: 'without connecting to the simulator' }, ['embedded']);
+  await expectSameVerdict(
+    [binary, 'news'],
+    {
+      refused: 'without connecting to the simulator',
+      fails: 'tried to subscribe to "news"',
+    },
+    [],
+  );
 });

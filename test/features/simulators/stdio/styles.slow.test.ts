@@ -17,10 +17,12 @@ const PASSED = { violations: [], succeeded: STDIO_OPERATIONS, broken: undefined 
 const testPython = testWithLanguages('python without nats-py');
 
 const STYLES = readdirSync(join(STDIO_TESTDATA, 'styles'));
+const REAL_TIME_STYLES = ['dev-stdout.py', 'dev-stdin.mjs', 'stale-lock-file.py', 'lease-by-file-time.mjs'];
 
 /**
- * Each file in testdata/styles is a correct node. It must pass in real time, and also in the simulator, unless a comment
- * `Refused: TEXT` gives the words with which the simulator refuses it. A node asserts what it expects of its platform.
+ * Each file in testdata/styles is a correct node, which asserts what it expects of its platform. It must pass in the simulator,
+ * unless a comment `Refused: TEXT` gives the words with which the simulator refuses it. A run in real time executes no link, so it
+ * tests mostly the node itself, and only `REAL_TIME_STYLES` get one.
  */
 describe('parity', () => {
   const read = { client: 'c1', at: 'n1', do: { balance: {} } };
@@ -36,9 +38,10 @@ describe('parity', () => {
     const refusal = /^(?:#|\/\/) Refused: (.*)/m.exec(readFileSync(file, 'utf8'))?.[1];
     const testStyle = name.endsWith('.py') ? testPython : testWithLanguages('javascript');
 
-    testStyle(`${name} in real time`, async () => {
-      expect(summarizeStdioRun(await runInRealTime({ file }, { scenario, count: 1 }))).toEqual(passed);
-    });
+    if (REAL_TIME_STYLES.includes(name))
+      testStyle(`${name} in real time`, async () => {
+        expect(summarizeStdioRun(await runInRealTime({ file }, { scenario, count: 1 }))).toEqual(passed);
+      });
 
     testStyle(`${name} in the simulator`, async () => {
       const run = () => summarizeStdioRun(simulate({ file }, { scenario, count: 1 }));

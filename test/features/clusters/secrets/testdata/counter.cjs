@@ -1,7 +1,6 @@
-// A counter that loses updates, and stores its token beside it. With the argument `anonymous`, it does not log in.
+// A counter that loses updates, and stores its token beside it.
 const { REDIS_URL, DEPLOY_TOKEN, PORT, HOST } = process.env;
-const url = process.argv[2] === 'anonymous' ? REDIS_URL.replace(/\/\/.*@/, '//') : REDIS_URL;
-const redis = new (require('ioredis'))(url, { maxRetriesPerRequest: 0 }).on('error', () => {});
+const redis = new (require('ioredis'))(REDIS_URL, { maxRetriesPerRequest: 0 }).on('error', () => {});
 
 async function count() {
   const before = Number(await redis.get('count'));

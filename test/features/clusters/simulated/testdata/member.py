@@ -1,4 +1,4 @@
-"""A set in a file, with one request per TCP connection: member.py HOST PORT FILE [sync] [alarm]."""
+"""A set in a file, with one request per TCP connection: member.py HOST PORT FILE [sync]."""
 
 import json
 import os
@@ -13,7 +13,7 @@ with socket.create_server((host, int(port))) as server, open(path, "a+") as file
     while True:
         with server.accept()[0] as connection:
             request = json.loads(connection.makefile().readline())
-            if time.gmtime().tm_year != 2024 or "alarm" in flags:
+            if time.gmtime().tm_year != 2024:
                 with open(os.environ["TOUCHSTONE_EVENTS"], "a") as events:
                     print(json.dumps({"kind": "assert", "name": "right year", "ok": False}), file=events)
             if request["type"] == "add":

@@ -4,9 +4,7 @@ A member without a log first asks all others for their terms and logs. It then n
 log, which makes up for whatever it has forgotten.
 
 --bug=even-quorum   half of an even number of voters counts as a quorum
---bug=forced-vote   the target of a leadership transfer gets votes whatever its log
 --bug=stale-match   a leader never resends what a follower has once acknowledged
---bug=blank-vote    a member without a log votes at once
 --bug=old-format    release 2 reads the entries of release 1 as if they had its own format
 """
 
@@ -55,8 +53,6 @@ class Server:
         self.role, self.leader, self.heard_at = "follower", None, 0
         self.commit, self.data, self.waiting, self.answers = 0, {}, {}, {}
         self.nonce = os.urandom(8).hex()
-        if BUG == "blank-vote":
-            self.floor = [0, 0]
         self.peers = socket.socket(type=socket.SOCK_DGRAM)
         self.peers.bind(ADDRESSES[NAME])
         self.deadline = 0
@@ -135,7 +131,7 @@ class Server:
         else:
             self.campaign("pre-candidate")
 
-    def campaign(self, role, forced=False):
+    def campaign(self, role):
         self.reset_timer()
         # A member whose removal is not committed may be needed to commit it.
         if self.position() < self.floor or (NAME not in self.voters and self.find_config() <= self.commit):
@@ -144,7 +140,7 @@ class Server:
         if role == "candidate":
             self.set_term(self.term + 1, NAME)
         for name in OTHERS:
-            self.send(name, "ask", role=role, position=self.position(), forced=forced)
+            self.send(name, "ask", role=role, position=self.position())
         self.count_vote(NAME)
 
     def count_vote(self, name):
@@ -235,8 +231,8 @@ class Server:
     def on_outdated(self, src):
         pass
 
-    def on_ask(self, src, role, position, forced):
-        if position < max(self.position(), self.floor) and not (forced and BUG == "forced-vote"):
+    def on_ask(self, src, role, position):
+        if position < max(self.position(), self.floor):
             return
         if role == "pre-candidate":
             if self.role != "leader" and time.monotonic() > self.heard_at + ELECTION / 2:
@@ -251,7 +247,7 @@ class Server:
             self.count_vote(src)
 
     def on_take_over(self, src):
-        self.campaign("candidate", forced=True)
+        self.campaign("candidate")
 
     def on_append(self, src, first, previous, entries, commit):
         self.role, self.leader, self.heard_at = "follower", src, time.monotonic()
