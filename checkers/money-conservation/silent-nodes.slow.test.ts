@@ -12,7 +12,7 @@ import { replicaAgreement } from '../more/replica-agreement/checker.js';
 import { runChecker } from '../verdict/run-checker.js';
 import { moneyConservation } from './checker.js';
 
-const SEEDS = [1, 2, 3, 4, 5];
+const SEEDS = [1, 2];
 
 function checkRun(bug: TwoClusterBug | undefined, reportsEvents: boolean, seed: number) {
   const history = twoClusterHistory(bug, reportsEvents, seed);

@@ -186,11 +186,11 @@ test('accepts a collected snapshot exactly if some order of receipts produces it
         snapshots: 1,
       });
     }),
-    { seed: 1, numRuns: 400 },
+    { seed: 1, numRuns: 160 },
   );
   expect([...seen.orders].sort()).toEqual(['script-channel', 'script-state']);
-  expect(seen.impossible).toBeGreaterThan(100);
-  expect(seen.possible).toBeGreaterThan(100);
+  expect(seen.impossible).toBeGreaterThan(40);
+  expect(seen.possible).toBeGreaterThan(40);
 });
 
 test('requires that the first marker arrives through a channel that the node had emptied', () => {

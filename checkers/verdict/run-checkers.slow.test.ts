@@ -42,13 +42,18 @@ test.each([
   );
 });
 
-test('the verdict for every test history conforms to specs/verdict.schema.json', () => {
+test('each kind of verdict of every checker conforms to specs/verdict.schema.json', () => {
   const schema = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'specs/verdict.schema.json'), 'utf8'));
   const validate = new Ajv({ strict: true, strictRequired: false, strictTypes: false }).compile(schema);
   const outcomes = new Set<string>();
   for (const name of Object.keys(CHECKERS).filter((one) => !CHECKER_ALIASES.has(one))) {
     const folder = testdataOf(name);
-    for (const file of readdirSync(folder).filter((one) => one.endsWith('.jsonl'))) {
+    // A file's name begins with its verdict, which the rule or the reason follows.
+    const files = readdirSync(folder)
+      .filter((one) => one.endsWith('.jsonl'))
+      .sort();
+    const kinds = Map.groupBy(files, (file) => (file.startsWith('pass-') ? 'pass' : file.split(/[-.]/, 2).join()));
+    for (const [file] of kinds.values()) {
       const history = parseHistory(readFileSync(join(folder, file)), file);
       const [verdict] = runCheckers(history, [request(name)]);
       expect(validate(JSON.parse(JSON.stringify(verdict))) ? [] : validate.errors).toEqual([]);

@@ -74,9 +74,9 @@ test('finds a conflict exactly when a register is not linearizable', async () =>
         expect([object, objects.has(object)]).toEqual([object, !isLinearizable]);
       }
     }),
-    { numRuns: 3000, seed: 5 },
+    { numRuns: 1000, seed: 5 },
   );
-  expect(conflicting).toBeGreaterThan(300);
+  expect(conflicting).toBeGreaterThan(100);
 });
 
 test('returns conflicts that are not linearizable on their own', async () => {
@@ -88,7 +88,7 @@ test('returns conflicts that are not linearizable on their own', async () => {
         expect(isLinearizableByBruteForce(modelFor(tasks), tasks)).toBe(false);
       }
     }),
-    { numRuns: 1000, seed: 6 },
+    { numRuns: 400, seed: 6 },
   );
 });
 

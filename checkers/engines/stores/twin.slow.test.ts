@@ -121,7 +121,7 @@ function listViolated(operations: readonly Operation[], shape: Shape, sources: n
   return violated;
 }
 
-const SEEDS = Number(process.env.TWIN_SEEDS ?? 300);
+const SEEDS = 300;
 
 test.each(['unique', 'repeated', 'set', 'list'] as const)('agrees with the definitions on %s values', (shape) => {
   const outcomes = new Set<string>();

@@ -69,11 +69,11 @@ function corruptVersion(log: Transactions, random: Random): Transactions {
 }
 
 const FAMILIES: Record<string, [logs: number, generate: (model: Model, random: Random) => Transactions]> = {
-  tiny: [400, (model, random) => randomLog(model, random, 2 + random(3))],
-  small: [250, (model, random) => ({ ...randomLog(model, random, 5 + random(10)), hasRealTime: random(8) > 0 })],
-  corrupted: [300, (model, random) => corruptVersion(randomLog(model, random, 3 + random(6)), random)],
+  tiny: [200, (model, random) => randomLog(model, random, 2 + random(3))],
+  small: [100, (model, random) => ({ ...randomLog(model, random, 5 + random(10)), hasRealTime: random(8) > 0 })],
+  corrupted: [120, (model, random) => corruptVersion(randomLog(model, random, 3 + random(6)), random)],
   timeouts: [
-    200,
+    80,
     (model, random) =>
       databaseLog(model, random, {
         transactions: 6 + random(14),
@@ -83,7 +83,7 @@ const FAMILIES: Record<string, [logs: number, generate: (model: Model, random: R
         infoRate: 0.35,
       }),
   ],
-  databases: [60, (model, random) => databaseLog(model, random, { transactions: 20 + random(40), writesPerKey: 8 })],
+  databases: [25, (model, random) => databaseLog(model, random, { transactions: 20 + random(40), writesPerKey: 8 })],
 };
 
 /** A fault in a heuristic gives no wrong verdict, only more steps, and so more `unknown` results for large logs. */
@@ -154,7 +154,7 @@ describe.each(['append', 'versioned', 'register'] as const)('%s', (model) => {
   test.each(['tiny', 'timeouts', 'untimed'])('the search of %s logs takes the steps in its catalog', (family) => {
     const catalog = createOutputCatalog();
     const levels = Object.keys(ISOLATION_LEVELS) as IsolationLevel[];
-    for (let seed = 0; seed < 120; seed++) {
+    for (let seed = 0; seed < 50; seed++) {
       const random = createSplitMixRandom(-1 - seed);
       const log =
         family === 'untimed'

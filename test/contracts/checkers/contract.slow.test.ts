@@ -1,17 +1,26 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CHECKER_ALIASES, CHECKERS } from '../../../checkers/registry.js';
 import {
+  type CheckerFixture,
   checkWithHeaderOptions,
   findCheckerContractProblems,
-  loadCheckerFixtures,
 } from '../../../src/api/test-checker.js';
+import { parseHistory } from '../../../src/history/io/read.js';
 import { CHECKER_PARENTS, folderNameOf, testdataOf } from '../../support/checkers/checker-folder.js';
 import { checkCorruptedHistory } from '../../support/checkers/corrupted-histories.js';
 
 /** The contract that every checker must meet, whatever it checks. These tests run for each checker in the registry. */
 
 const ORIGINALS = Object.values(CHECKERS).filter(({ name }) => !CHECKER_ALIASES.has(name));
+
+/** `loadCheckerFixtures` streams each file, which is too slow for a thousand small ones. */
+function readFixtures(folder: string): CheckerFixture[] {
+  return readdirSync(folder)
+    .filter((name) => !name.endsWith('golden.txt'))
+    .sort()
+    .map((name) => ({ name, history: parseHistory(readFileSync(join(folder, name)), name) }));
+}
 
 test('every registered checker has a folder with checker.ts and testdata, and every such folder is registered', () => {
   const foldersWith = (entry: string) =>
@@ -26,7 +35,7 @@ test('every registered checker has a folder with checker.ts and testdata, and ev
 });
 
 describe.each(ORIGINALS)('$name', (checker) => {
-  const fixtures = loadCheckerFixtures(testdataOf(checker.name));
+  const fixtures = readFixtures(testdataOf(checker.name));
 
   test('describes itself and each of its rules in one line', () => {
     for (const description of [checker.says, ...Object.values(checker.rules).map((rule) => rule.says)]) {

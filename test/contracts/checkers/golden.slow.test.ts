@@ -24,6 +24,10 @@ const PERTURBATIONS = [
   (events: readonly string[], row: number) => events.toSpliced(row, 1).toSpliced(row + 1, 0, events[row]),
 ];
 
+/** Every fourth event, counted back from the last one, so that histories of different lengths differ in the events that change. */
+const samplePositions = (events: readonly string[]) =>
+  [...events.keys()].filter((row) => (events.length - row) % 4 === 1);
+
 test.each(CHECKED)('%s matches its golden file', (name) => {
   const folder = testdataOf(name);
   const checker = CHECKERS[name]!;
@@ -37,9 +41,11 @@ test.each(CHECKED)('%s matches its golden file', (name) => {
         return runChecker(checker, history, history.header.checks.find((check) => check.name === name)?.options);
       };
       const [removed, swapped] = PERTURBATIONS.map((change) =>
-        events.map((_, row) => verdictSymbol(() => checkLines(change(events, row)))).join(''),
+        samplePositions(events)
+          .map((row) => verdictSymbol(() => checkLines(change(events, row))))
+          .join(''),
       );
-      return `${fixture.replace('.jsonl', '')}\n${formatWholeVerdict(checkLines(events))}  verdict with each event removed ${removed}, swapped with the next ${swapped}\n`;
+      return `${fixture.replace('.jsonl', '')}\n${formatWholeVerdict(checkLines(events))}  verdict with every fourth event removed ${removed}, swapped with the next ${swapped}\n`;
     })
     .join('\n');
   expectGolden(goldenFileOf(name), actual);

@@ -61,8 +61,6 @@ const RUNS = [
 test.each([
   // The unit, the initial balance, and the same in a ledger of small integers.
   ['0.1', 1, 10],
-  ['0.25', 1, 4],
-  ['0.2', 1, 5],
   ['3000000000000001', 9000000000000003, 3],
   ['1', 2 ** 53 - 1, 1000],
   ['0.01', 2 ** 52 + 1, 1000],

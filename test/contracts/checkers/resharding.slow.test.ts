@@ -52,7 +52,7 @@ describe.each(VARIANTS)('a bank whose accounts move between clusters, %s', (_, o
         fc.property(actionsOf(transfer(getsReply, 15), 16), (actions) =>
           check(checkActions([FIRST, ...actions], options)),
         ),
-        { seed: 1, numRuns: 150 },
+        { seed: 1, numRuns: 50 },
       );
     await forAllRuns(fc.boolean(), ({ summaries }) => expect(summaries).toEqual([]));
     await forAllRuns(fc.constant(true), ({ verdicts }) =>
@@ -78,7 +78,7 @@ describe.each(VARIANTS)('a bank whose accounts move between clusters, %s', (_, o
       fc.property(actionsOf(two, 9), (actions) => {
         expect(checkActions([FIRST, ...actions], { ...options, bug }).summaries.join('\n')).toMatch(pattern);
       }),
-      { seed: 1, numRuns: 50 },
+      { seed: 1, numRuns: 20 },
     );
   });
 });

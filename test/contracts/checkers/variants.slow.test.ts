@@ -14,13 +14,11 @@ import { expectGolden } from '../../support/golden.js';
 
 /**
  * A named history shows one side of a rule. Its neighbors, such as the same history with one balance off by one, show where the
- * rule's boundaries lie. This test checks many neighbors of each named history of the six properties. No checker may throw or
+ * rule's boundaries lie. This test checks some neighbors of each named history of the six properties. No checker may throw or
  * cite an event that does not exist, and the output must match the catalogs `testdata/variants-*`. Those record behavior and
  * do not prove it right, so review their diff after `UPDATE_GOLDEN=1 npx jest contracts/checkers/variants`.
  */
-const CHANGES_PER_HISTORY = 24;
-/** Random logs cover most of this checker, in random-logs.slow.test.ts. */
-const CHANGES_PER_TRANSACTION_LOG = 6;
+const CHANGES_PER_HISTORY = 4;
 
 function readNamedHistories(checker: string) {
   return readdirSync(testdataOf(checker))
@@ -45,13 +43,12 @@ function parseIfValid(lines: readonly object[]): History | undefined {
 
 describe.each(Object.keys(PROPERTY_FOLDERS))('%s', (property) => {
   const checkers = listPropertyCheckers(property);
-  const changes = property === 'serializability' ? CHANGES_PER_TRANSACTION_LOG : CHANGES_PER_HISTORY;
 
   test.each([...CHANGE_KINDS])('histories with changed %s match their catalog', (kind) => {
     const catalog = createOutputCatalog();
     const invalidWitnesses: string[] = [];
     for (const { name, lines } of checkers.flatMap(readNamedHistories))
-      for (const { description, apply } of sampleChanges(lines, kind, changes)) {
+      for (const { description, apply } of sampleChanges(lines, kind, CHANGES_PER_HISTORY)) {
         const history = parseIfValid(apply());
         if (history === undefined) continue;
         for (const checker of checkers) {

@@ -58,7 +58,8 @@ export const CHANGE_KINDS = [
 
 /** Returns at most `max` changes of a kind, always the same ones. */
 export function sampleChanges(lines: Lines, kind: (typeof CHANGE_KINDS)[number], max: number): HistoryChange[] {
-  const random = createSplitMixRandom(lines.length);
+  // Many histories have the same number of lines, and they should not all get the same changes.
+  const random = createSplitMixRandom(JSON.stringify(lines).length);
   const take = <Item>(items: Item[]) => items.splice(random(items.length), 1)[0];
   if (kind === 'hosts') {
     // Only in a run of a scenario must a check meet its hazard.

@@ -162,7 +162,7 @@ function holdsByBruteForce(calls: readonly Call[], guarantee: LedgerGuarantee, s
 
 test('agrees with brute force', () => {
   const outcomes = new Set<string>();
-  for (let seed = 1; seed <= Number(process.env.TWIN_SEEDS ?? 300); seed++) {
+  for (let seed = 1; seed <= 300; seed++) {
     const calls = drawCalls(seed);
     const expected = GUARANTEES.map((name) => `${name} ${holdsByBruteForce(calls, name) ? 'pass' : 'fail'}`);
     const verdicts = check(calls).map(

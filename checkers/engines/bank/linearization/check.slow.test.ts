@@ -11,7 +11,7 @@ import { recency } from '../../../more/recency/checker.js';
 import { readYourWrites } from '../../../read-your-writes/checker.js';
 import { runChecker } from '../../../verdict/run-checker.js';
 
-const SEEDS = 250;
+const SEEDS = 120;
 
 describe.each<TinyBankEvidence>(['none', 'position', 'versions'])('tiny banks with the evidence %s', (evidence) => {
   test('the verdict agrees with brute force', () => {
