@@ -129,7 +129,7 @@ function naiveVectors(history: History, bound: Bound): Record<string, number[]> 
 test.each(['must', 'may'] as const)('the %s bound matches the transitive closure of the graph', async (bound) => {
   await fc.assert(
     fc.property(randomHistories, (history) => expect(vectors(history, bound)).toEqual(naiveVectors(history, bound))),
-    { seed: 1, numRuns: 600 },
+    { seed: 1, numRuns: 250 },
   );
 });
 

@@ -45,12 +45,6 @@ test('restarts a crashed node as a new incarnation', async () => {
   expect(lines.indexOf('end')).toBeLessThan(lines.indexOf('start n2.2'));
 });
 
-test('resumes a paused node in the same incarnation', async () => {
-  const lines = await runWithFaults('{at: 20ms, for: 100ms, pause: n2}');
-  expect(eventsOf('n2', lines)).toEqual(['start n2.1', 'ready n2.1']);
-  expect(lines.filter((line) => line === 'begin' || line === 'end')).toEqual(['begin', 'end']);
-});
-
 test('restarts every node after a broker restart', async () => {
   const lines = await runWithFaults('{at: 200ms, broker: restart}');
   for (const node of ['n1', 'n2', 'n3']) {

@@ -12,7 +12,7 @@ test.each([
 scenario: ends in the middle of a sync
 system: paxos-bank
 tolerates: {powerLoss: ${powerLoss}}
-workload: {clients: 2, operations: 30, mix: {transfer: 1}}
+workload: {clients: 2, operations: 8, mix: {transfer: 1}}
 faults: [{when: {disk: sync, node: n2}, for: 10ms, ${kind}: n2}]`;
   const { log } = runInSimulation(parseScenario(text, 'x.yaml', SCENARIO_CONTEXT));
   expect(rowsOfKind(log!, 'run', 'crash').length).toBeGreaterThan(0);

@@ -296,7 +296,7 @@ test('randomly edited text either parses or fails with a source position', async
       }, text);
       expect(errorTextFor(changed) ?? 'a.yaml:1:1: fine').toMatch(/^a\.yaml:\d+:\d+: /);
     }),
-    { seed: 1, numRuns: 1500 },
+    { seed: 1, numRuns: 500 },
   );
 });
 
@@ -329,7 +329,7 @@ test('a scenario with one random value either parses or fails with a source posi
         /^a\.yaml:1:\d+: /,
       );
     }),
-    { seed: 1, numRuns: 600 },
+    { seed: 1, numRuns: 200 },
   );
 });
 

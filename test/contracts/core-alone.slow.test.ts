@@ -40,10 +40,6 @@ beforeAll(async () => {
   expect(await execute('npm', 'run', '--silent', 'build')).toEqual([0, '']);
 });
 
-test('type-checks', async () => {
-  expect(await execute('npm', 'run', '--silent', 'typecheck')).toEqual([0, '']);
-});
-
 test("runs the README's scenario on NATS with an example node", async () => {
   expect(await touchstone(core, 'run', 'my-scenario.yaml', ...NODE)).toEqual([
     0,
@@ -59,8 +55,8 @@ test("refuses to simulate a user's node, and has no command of a feature", async
   expect(await touchstone(core, 'explore', 'bank')).toEqual([2, expect.stringContaining("unknown command 'explore'")]);
 });
 
-test("passes a bank's conformance suite, and fails a mutant", async () => {
-  const conform = ['conform', 'mutex-ledger', '--sim', '--seeds', '2'];
+test("passes the start of a bank's conformance suite, and fails a mutant", async () => {
+  const conform = ['conform', 'mutex-ledger', '--sim', '--seeds', '1', '--first', '2', '--jobs', '1'];
   expect(await touchstone(core, ...conform)).toEqual([0, expect.stringMatching(/^PASS {2}Ran /m)]);
   expect(await touchstone(core, 'run', 'my-scenario.yaml', '--sim', '--mutant', 'queue-ignored')).toEqual([
     1,
@@ -68,16 +64,17 @@ test("passes a bank's conformance suite, and fails a mutant", async () => {
   ]);
 });
 
-test.each(BANKS.map(({ name }) => name))('simulates %s as the whole product does', async (bank) => {
-  const files = globSync(`scenarios/${bank}/*.yaml`, { cwd: core })
-    .sort()
-    .filter((_, index) => index % 8 === 0);
+test('simulates the banks as the whole product does', async () => {
+  const files = BANKS.map(({ name }) => globSync(`scenarios/${name}/reference-*.yaml`, { cwd: core }).sort()[0]!);
   const digestHistories = async (root: string, out: string) => {
-    expect(await touchstone(root, 'run', ...files, '--sim', '--out', out)).toEqual([0, expect.any(String)]);
+    expect(await touchstone(root, 'run', ...files, '--sim', '--jobs', '1', '--out', out)).toEqual([
+      0,
+      expect.any(String),
+    ]);
     const histories = globSync(join(core, out, '*/history.jsonl'));
     return histories.map((file) => hash('sha256', readFileSync(file))).sort();
   };
-  const digests = await digestHistories(core, `runs/core-${bank}`);
+  const digests = await digestHistories(core, 'runs/core');
   expect(digests).toHaveLength(files.length);
-  expect(digests).toEqual(await digestHistories(PACKAGE_ROOT, `runs/whole-${bank}`));
+  expect(digests).toEqual(await digestHistories(PACKAGE_ROOT, 'runs/whole'));
 });

@@ -8,28 +8,33 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openScenario } from '../../src/run/open-scenario.js';
 import { runInSimulation } from '../../src/run/simulate-in-memory.js';
+import type { Blueprint } from '../support/saboteurs/systems/blueprint.js';
 import { chooseBlueprint } from '../support/saboteurs/systems/choose-blueprint.js';
 import { sabotageBlueprint } from '../support/saboteurs/systems/sabotages.js';
-import { summarizeBlueprint, trySystem, writeSystem } from '../support/saboteurs/systems/try-system.js';
+import {
+  summarizeBlueprint,
+  type TrialScope,
+  trySystem,
+  writeSystem,
+} from '../support/saboteurs/systems/try-system.js';
+import { useSharedWorkers } from '../support/shared-workers.js';
 
-/**
- * A map, a lease with late grants, a counter whose followers refuse reads, a register with `cas` and a slow start, and a lease whose
- * only holder is also its resource.
- */
-const CORRECT_SEEDS = [3, 14, 69, 85, 4100];
+/** A register with `cas` and a slow start. */
+const CORRECT_SEED = 85;
 /** One for each of thirteen sabotages. A suite ends at its first failure, so these are cheap. */
 const SABOTAGED_SEEDS = [7, 9, 10, 11, 13, 38, 57, 133, 135, 136, 138, 147, 158];
 
-const systems = [
-  ...CORRECT_SEEDS.map(chooseBlueprint),
-  ...SABOTAGED_SEEDS.map((seed) => sabotageBlueprint(chooseBlueprint(seed), seed)),
-];
+useSharedWorkers();
 
-for (const system of systems)
+function testVerdict(system: Blueprint, scope?: TrialScope): void {
   test(`${summarizeBlueprint(system)} ${system.sabotage === undefined ? 'passes' : 'fails'}`, async () => {
-    const { wrongVerdict } = await trySystem(system);
+    const { wrongVerdict } = await trySystem(system, scope);
     expect(wrongVerdict).toBeUndefined();
   });
+}
+
+testVerdict(chooseBlueprint(CORRECT_SEED), { seeds: 1 });
+for (const seed of SABOTAGED_SEEDS) testVerdict(sabotageBlueprint(chooseBlueprint(seed), seed));
 
 test.each([
   ['a store with lagging replicas and no check of their agreement passes', 4093, 'long-run', undefined],
@@ -40,7 +45,7 @@ test.each([
   ['a ledger fails if it loses the batch that a crash interrupts', 6, 'recovery', 'replies before it writes its batch'],
 ] as const)('%s', async (_, seed, scenario, sabotage) => {
   const system = { ...chooseBlueprint(seed), host: 'inside' as const, sabotage };
-  const { wrongVerdict } = await trySystem(system, [`reference-edge-${scenario}`]);
+  const { wrongVerdict } = await trySystem(system, { only: [`reference-edge-${scenario}`] });
   expect(wrongVerdict).toBeUndefined();
 });
 

@@ -145,20 +145,20 @@ test('leads with the run to fix next, and folds the passes', () => {
 });
 
 test('conform and explore lead with what the terminal says to fix', async () => {
-  const node = ['--node', 'node examples/bank/primary-backup.mjs --ack-early', '--transport', 'stdio'];
-  const flags = [...node, '--jobs', '1', '--no-shrink', '--out', join(folder, 'runs'), '--html', file];
-  const { out } = await runCli(['conform', 'bank', '--sim', '--seeds', '1', '--first', '2', ...flags]);
-  const [, rule, sentence] = /Fix next: (\S+): (.*)/.exec(out)!;
+  const mutant = ['--mutant', 'credit-forgotten'];
+  const flags = [...mutant, '--jobs', '1', '--no-shrink', '--out', join(folder, 'runs'), '--html', file];
+  const { out } = await runCli(['conform', 'mutex-ledger', '--sim', '--seeds', '1', '--first', '2', ...flags]);
+  const [, rule, sentence] = /Fix next: (\S+): (.*?)( \d checks failed: .*)?$/m.exec(out)!;
   expect(fixOf(read(file))).toContain(rule);
   expect(fixOf(read(file))).toContain(escapeXml(sentence!));
 
   const explored = await runCli([
     'explore',
-    'bank',
+    'mutex-ledger',
     '--first-seed',
     '1',
     '--seeds',
-    '4',
+    '2',
     '--no-fail-fast',
     '--verbose',
     ...flags,

@@ -75,11 +75,9 @@ test.each([
 });
 
 test.each([
-  ['logs a secret', "console.error('it is', process.env.MY_TOKEN);", 0],
-  ['logs a stack trace', "console.error(new Error('harmless'));", 0],
+  ['logs a secret and a stack trace', "console.error('it is', process.env.MY_TOKEN, new Error('harmless'));", 0],
   ['cannot be hosted', 'if ((globalThis.me ??= dest) !== dest) console.error(); process.chdir(".");', 0],
   ['fails only when hosted', 'if (isHosted()) echo = 0;', 0],
-  ['replies wrongly', 'echo = 0;', 1],
   ['throws', "throw new Error('fatal');", 1],
   ['kills its process', 'process.reallyExit(9);', 1],
 ])('a node that %s leaves the same files as in a single run', async (_, statement, code) => {

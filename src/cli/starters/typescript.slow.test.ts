@@ -16,28 +16,40 @@ async function initBeside(manifest: object | string, name: string, system = 'ech
   return { to, ...(await runCli(['init', to, '--system', system, '--language', 'typescript'])) };
 }
 
-test.each(Object.keys(SYSTEMS))('the starter of %s compiles, and passes its scenario', async (system) => {
-  const { to } = await initBeside(WITH_TOUCHSTONE, system, system);
-  const { compilerOptions } = JSON.parse(readFileSync(join(to, 'tsconfig.json'), 'utf8'));
-  expect(compilerOptions.strict).toBe(true);
-  const compiler = join(PACKAGE_ROOT, 'node_modules', '.bin', 'tsc');
-  expect(spawnSync(compiler, { cwd: to, encoding: 'utf8' })).toMatchObject({ status: 0, stdout: '' });
-  const node = `node ${to}/node.mts`;
-  expect(await runCli(['run', join(to, 'scenario.yaml'), '--sim', '--node', node, '--out', to])).toMatchObject({
-    code: 0,
+describe('the starters', () => {
+  const folderOf = (system: string) => join(project, system);
+  const flagsOf = (system: string) => [
+    '--sim',
+    '--node',
+    `node ${folderOf(system)}/node.mts`,
+    '--out',
+    folderOf(system),
+  ];
+  beforeAll(async () => {
+    for (const system of Object.keys(SYSTEMS)) await initBeside(WITH_TOUCHSTONE, system, system);
   });
-});
 
-// The node of branch-bank reads its clock, which must not give the generated search an event to aim at.
-test.each([
-  ['branch-bank', []],
-  ['snapshot-bank', ['--first', '99']],
-  ['paxos-bank', ['--only', 'durable-votes']],
-  ['shard-bank', ['--only', 'durable-votes']],
-])('the starter of %s conforms', async (system, scope) => {
-  const { to } = await initBeside(WITH_TOUCHSTONE, `${system}-conforms`, system);
-  const flags = ['--node', `node ${to}/node.mts`, '--sim', '--seeds', '1', '--jobs', '1', '--out', to];
-  expect(await runCli(['conform', system, ...flags, ...scope])).toMatchObject({ code: 0 });
+  test('compile with the strict settings that they share', () => {
+    const configs = Object.keys(SYSTEMS).map((system) => readFileSync(join(folderOf(system), 'tsconfig.json'), 'utf8'));
+    expect(new Set(configs).size).toBe(1);
+    const { compilerOptions } = JSON.parse(configs[0]!);
+    expect(compilerOptions.strict).toBe(true);
+    const files = Object.keys(SYSTEMS).map((system) => `${system}/node.mts`);
+    writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions, files }));
+    const compiler = join(PACKAGE_ROOT, 'node_modules', '.bin', 'tsc');
+    expect(spawnSync(compiler, { cwd: project, encoding: 'utf8' })).toMatchObject({ status: 0, stdout: '' });
+  });
+
+  test.each(Object.keys(SYSTEMS))('that of %s passes its scenario', async (system) => {
+    expect(await runCli(['run', join(folderOf(system), 'scenario.yaml'), ...flagsOf(system)])).toMatchObject({
+      code: 0,
+    });
+  });
+
+  test('that of paxos-bank keeps its votes through a crash', async () => {
+    const scope = ['--only', 'durable-votes', '--first', '1', '--seeds', '1', '--jobs', '1'];
+    expect(await runCli(['conform', 'paxos-bank', ...flagsOf('paxos-bank'), ...scope])).toMatchObject({ code: 0 });
+  });
 });
 
 test('a project keeps the Touchstone that it has, and is told how to get a test script', async () => {

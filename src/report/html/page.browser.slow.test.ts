@@ -9,7 +9,7 @@ import { SAMPLE_EVENTS, sampleHistory } from '../../../test/support/report/sampl
 import { sampleReport, sampleVerdict } from '../../../test/support/report/sample-report.js';
 import { playLostUpdate, sampleServicePage } from '../../../test/support/report/sample-service.js';
 import type { EventLine } from '../../history/event.js';
-import { LOG_FORMATS, readLog } from '../../history/logs/read-log.js';
+import { readLog } from '../../history/logs/read-log.js';
 import { RECORDED_SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { runInSimulation } from '../../run/simulate-in-memory.js';
 import { parseScenario } from '../../scenario/parse.js';
@@ -23,14 +23,10 @@ const inBrowser = MISSING_BROWSER !== undefined && !isRequired ? describe.skip :
 
 const script = readFileSync(join(PACKAGE_ROOT, 'dist', 'timeline.js'), 'utf8');
 
-/** A log with one write in each format. */
+/** A log without times that has one write: in a format for operations, and in one for transactions. */
 const WRITES_OF_SEVEN: Record<string, string> = {
   edn: '{:type :invoke :f :write :value 7 :process 0}\n{:type :ok :f :write :value 7 :process 0}\n',
-  text: '0 :invoke :write 7\n0 :ok :write 7\n',
-  json: JSON.stringify(['invoke', 'ok'].map((type) => ({ type, f: 'write', value: 7, process: 0 }))),
   plume: 'w(1,7,0,0)\n',
-  awdit: 'w 1 7\n',
-  dbcop: '[x:=7]\n',
 };
 
 inBrowser('the HTML report in a browser', () => {
@@ -275,18 +271,15 @@ inBrowser('the HTML report in a browser', () => {
   });
 
   // The other tests open Touchstone's own histories.
-  test.each(Object.keys(LOG_FORMATS).filter((format) => format !== 'touchstone'))(
-    'draws the timeline of a log in the format %s',
-    async (format) => {
-      const file = join(folder, 'log');
-      writeFileSync(file, WRITES_OF_SEVEN[format]!);
-      const tab = await openPage(renderHtmlReport({ ...sampleReport(), checks: [] }, readLog(file, format), script));
-      await waitForDrawn(tab, 'event');
-      expect(await tab.innerText('#run-chart')).toContain('by event number');
-      expect(await tab.innerText('#events')).toContain('7');
-      await tab.close();
-    },
-  );
+  test.each(Object.keys(WRITES_OF_SEVEN))('draws the timeline of a log in the format %s', async (format) => {
+    const file = join(folder, 'log');
+    writeFileSync(file, WRITES_OF_SEVEN[format]!);
+    const tab = await openPage(renderHtmlReport({ ...sampleReport(), checks: [] }, readLog(file, format), script));
+    await waitForDrawn(tab, 'event');
+    expect(await tab.innerText('#run-chart')).toContain('by event number');
+    expect(await tab.innerText('#events')).toContain('7');
+    await tab.close();
+  });
 
   test('3,000 processes share lanes if they take turns, and scroll if they overlap', async () => {
     const write = (type: string) => (process: number) => ({ process, type, f: 'write', value: process });

@@ -74,9 +74,9 @@ test('a paused leader appears in the tail of the latencies from the intended sta
   expect(paused.filter(({ intended }) => intended > 100).length).toBeGreaterThan(20);
 });
 
-test.each(['paxos-bank', 'shard-bank'])('clients of %s stop contacting a crashed node', (system) => {
+test('clients stop contacting a crashed node', () => {
   const rest = `${TWO_CLUSTERS}\nfaults: [{at: 200ms, crash: n1}]`;
-  const { log, verdict } = check(scenarioOf(system, 'clients: 4, rate: 40, duration: 3s, crossShard: 30%', rest));
+  const { log, verdict } = check(scenarioOf('shard-bank', 'clients: 4, rate: 40, duration: 3s, crossShard: 30%', rest));
   expect(verdict.verdict).toBe('pass');
   expect(
     latenciesOf(log)

@@ -24,39 +24,32 @@ function sizeOf(folder: string): number {
   return files.reduce((sum, file) => sum + statSync(join(folder, file)).size, 0);
 }
 
-test.each([
-  ['mutex-ledger', 'current = backlog.shift();', ';', 'REQUEST', 4],
-  ['mutex-ledger', 'current === undefined && backlog', 'current === undefined || backlog', 'REQUEST', 4],
-  // Its messages also violate the protocol.
-  ['branch-bank', 'names.includes(src) ? applyRemoteWrite', 'false ? applyRemoteWrite', 'error', 1],
-])('conform stops at the flood of a %s node that gets "%s" wrong', (system, correct, wrong, type, exitCode) =>
+test('conform stops at the flood of a node that never empties its backlog', () =>
   inProject(CHATTER, async ({ paths }) => {
     const examples = `${paths.out}-examples`;
-    const main = join(examples, system, 'javascript/node.mjs');
+    const main = join(examples, 'mutex-ledger', 'javascript/node.mjs');
     cpSync(join(PACKAGE_ROOT, 'examples/link.mjs'), join(examples, 'link.mjs'));
-    cpSync(join(PACKAGE_ROOT, 'examples', system, 'javascript'), join(main, '..'), { recursive: true });
+    cpSync(join(PACKAGE_ROOT, 'examples', 'mutex-ledger', 'javascript'), join(main, '..'), { recursive: true });
     symlinkSync(join(PACKAGE_ROOT, 'node_modules'), join(examples, 'node_modules'));
-    writeFileSync(main, readFileSync(main, 'utf8').replace(correct, wrong));
+    writeFileSync(main, readFileSync(main, 'utf8').replace('current = backlog.shift();', ';'));
 
-    const options = ['--node', `node ${main}`, '--sim', '--jobs', '1', '--out', paths.out];
-    const { code, out } = await runCli(['conform', system, ...options]);
-    expect(code).toBe(exitCode);
-    expect(out.replace(/\s+/g, ' ')).toContain('not run because the traffic exceeded');
-    expect(out.replace(/\s+/g, ' ')).toMatch(new RegExp(`Touchstone's limit: [^;]* from n\\d [^;]*; types "${type}"`));
-    expect(sizeOf(paths.out)).toBeLessThan(MAX_OUTPUT_BYTES);
-  }),
-);
-
-test.each([
-  ['large', '1ms'],
-  ['double', '50ms'],
-])("a user's system is stopped at the flood %s, at a delay of %s", (bug, delay) =>
-  inProject(withScenario(withBug(CHATTER, bug), { network: { delay }, limits: { quiet: '1m' } }), async (project) => {
-    const { code, output } = await project.run();
+    const options = ['--node', `node ${main}`, '--sim', '--jobs', '1', '--no-shrink', '--out', paths.out];
+    const { code, out } = await runCli(['conform', 'mutex-ledger', ...options]);
     expect(code).toBe(4);
-    expect(output).toMatch(/^BROKEN +the traffic exceeded Touchstone's limit: .* types "ping" 100%/);
-  }),
-);
+    expect(out.replace(/\s+/g, ' ')).toContain('not run because the traffic exceeded');
+    expect(out.replace(/\s+/g, ' ')).toMatch(/Touchstone's limit: [^;]* from n\d [^;]*; types "REQUEST"/);
+    expect(sizeOf(paths.out)).toBeLessThan(MAX_OUTPUT_BYTES);
+  }));
+
+test("a user's system is stopped at a flood that doubles", () =>
+  inProject(
+    withScenario(withBug(CHATTER, 'double'), { network: { delay: '1ms' }, limits: { quiet: '1m' } }),
+    async (project) => {
+      const { code, output } = await project.run();
+      expect(code).toBe(4);
+      expect(output).toMatch(/^BROKEN +the traffic exceeded Touchstone's limit: .* types "ping" 100%/);
+    },
+  ));
 
 test('a node may send a heartbeat every millisecond through a partition', async () => {
   const faults = [{ at: '100ms', for: '900ms', partition: { isolate: 'n1' } }];

@@ -46,7 +46,7 @@ test('the last step runs conform without expanding or executing its inputs', asy
   const executed = await runLastStep({
     system: 'shard-bank',
     node: 'false $(touch made)',
-    flags: '--out runs\n--black-box',
+    flags: '--out runs\n--black-box --first 1 --seeds 1 --jobs 1 --no-shrink',
   });
   expect([executed.code, executed.out]).toEqual([EXIT.notAsExpected, expect.stringContaining('Fix next: ')]);
   expect(readdirSync(workDirectory)).toEqual(['runs']);

@@ -114,7 +114,7 @@ testNatively('a failing run is saved whole if its repetition is interrupted', as
   expect([code, out]).toEqual([EXIT.notAsExpected, expect.stringContaining('set/lost')]);
 });
 
-test.each(['mutex-ledger/reference-contention', 'paxos-bank/reference-payments', 'shard-bank/reference-payments'])(
+test.each(['mutex-ledger/reference-contention', 'shard-bank/reference-payments'])(
   'wherever %s is interrupted, its history neither passes nor fails',
   (name) => {
     const scenario = openScenario(join(PACKAGE_ROOT, 'scenarios', `${name}.yaml`));

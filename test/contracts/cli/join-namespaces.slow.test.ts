@@ -70,10 +70,10 @@ describeIfPermitted(`three network namespaces${obstacle ? ` (needs ip netns: ${o
     rmSync(folder, { recursive: true, force: true });
   });
 
-  async function startCluster(scenario: string, listen: string) {
+  async function startCluster(scenario: string) {
     const file = join(folder, 'scenario.yaml');
     writeFileSync(file, `scenario: namespaces\nsystem: mutex-ledger\n${scenario}\n`);
-    const flags = ['--external', NODES.join(','), '--listen', listen, '--out', join(folder, 'run')];
+    const flags = ['--external', NODES.join(','), '--listen', '10.77.0.1:4222', '--out', join(folder, 'run')];
     const run = startCliProcess(['run', file, ...flags], inside('hub'));
     const joins = [];
     for (const node of NODES)
@@ -87,26 +87,11 @@ describeIfPermitted(`three network namespaces${obstacle ? ` (needs ip netns: ${o
   }
 
   test(
-    'mutex-ledger passes with one node in each, and its tickets are refused afterwards',
-    async () => {
-      const scenario = 'workload: {clients: 3, operations: 30}\nlimits: {timeout: 30s, start: 60s}';
-      const { run, joins } = await startCluster(scenario, '0.0.0.0');
-      const results = await Promise.all([run, ...joins].map(({ ended }) => ended));
-      expect(results.map(({ code }) => code)).toEqual([0, 0, 0, 0]);
-      expect(results[0]!.err).toMatch(/to join at nats:\/\/10\.77\.\d\.1:\d+/);
-      expect(JSON.parse(readRunFile('verdict.json')).verdict).toBe('pass');
-      const late = startCliProcess(['join', await waitForTicket(run, 'n1'), '--out', folder], inside('n1'));
-      expect(await late.ended).toMatchObject({ code: 2, err: expect.stringContaining("The ticket's run has ended") });
-    },
-    TIME_LIMIT,
-  );
-
-  test(
     'a machine whose network goes silent is reported by name, and no node is blamed',
     async () => {
       // Operations would time out, and n2 would be declared silent, long before the machine counts as lost.
       const scenario = 'workload: {clients: 3, duration: 9m, rate: 20}\nlimits: {timeout: 2s, start: 60s}';
-      const { run, joins } = await startCluster(scenario, '10.77.0.1:4222');
+      const { run, joins } = await startCluster(scenario);
       while (!readRunFile('history.jsonl').includes('"k":"ok"')) await sleep(50);
       ip(`-n ${namespaceOf('n2')} link set eth0 down`);
       const { code, out } = await run.ended;

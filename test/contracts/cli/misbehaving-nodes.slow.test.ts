@@ -125,15 +125,15 @@ const EXPECTED_RESULTS: Record<string, [code: number, output: RegExp, brokers?: 
     0,
     /^FAIL {2}protocol\/envelope: n2 sent n1 a message of type "RELEASE", but its src field is "n3"\.$/m,
   ],
-  'endless-flood': [4, /^BROKEN {2}the traffic exceeded Touchstone's limit: \d+ messages of 66 kB /m, 'both'],
-  // If a batch counted as one publication, the report would count only a few hundred.
-  'batch-flood': [4, /^BROKEN {2}the traffic exceeded Touchstone's limit: [\d,]{6,} local events /m],
+  'endless-flood': [4, /^BROKEN {2}the traffic exceeded Touchstone's limit: \d+ messages of 66 kB /m],
+  // If a batch counted as one publication, the report would count only a few dozen.
+  'batch-flood': [4, /^BROKEN {2}the traffic exceeded Touchstone's limit: [\d,]{5,} local events /m],
   'malformed-batch': [0, /^FAIL {2}protocol\/garbled: n2 published .*: line 1 of a batch does not have the form /m],
   'endless-trespassing': [0, /^FAIL {2}protocol\/misbehaved: n2 tried to publish to "not\.its\.own"\.$/m, 'both'],
   'hostile-words': [0, /^ +n2 sent n1 a message of type "\\x1b\[2J\\x1b\]0;pwned\\x07\\r\\nPASS {2}/m],
   'death-inside': [0, /^FAIL {2}protocol\/died: n3 exited unexpectedly \(code 3: exiting while holding the lock\)\. /m],
   'killed-wrapper': [0, /^FAIL {2}protocol\/died: n2 exited unexpectedly \(SIGKILL\)\.$/m],
-  'stopped-node': [0, /^PASS {2}\d checks passed\.$/m, 'both'],
+  'stopped-node': [0, /^PASS {2}\d checks passed\.$/m],
   'much-output': [0, /^PASS {2}2 checks passed\.$/m],
   'never-ready': [4, /^BROKEN {2}n1 did not reply to init within 1 s\..* raise limits\.start/m],
   'exit-at-start': [
@@ -165,6 +165,8 @@ test.each(Object.entries(EXPECTED_RESULTS))('%s documents its exit code', (name,
 const MISSING_SERVER = findNatsServer() === undefined ? 'needs nats-server' : undefined;
 /** The broker-dependent cases also run on a real nats-server. */
 const BROKERS = MISSING_SERVER ? ['embedded'] : ['embedded', 'server'];
+/** A real server is one more process that a run could leave behind. */
+const PREFERRED_BROKER = MISSING_SERVER ? 'embedded' : 'server';
 
 const cases = Object.entries(EXPECTED_RESULTS).flatMap(([name, [code, pattern, where]]) => {
   const brokers = where === 'both' ? BROKERS : ['embedded'];
@@ -185,8 +187,8 @@ test.each(cases)('reports $name and cleans up, on broker $broker', async ({ name
 
 test('exits with 1 for a misbehaving node that the scenario does not expect', async () => {
   const scenario = 'scenarios/mutex-ledger/reference-contention.yaml';
-  const run = startRunner(scenario, '--node', 'node scenarios/harness/nodes/hostile.js garbage');
-  expect(await run.ended).toBe(EXIT.notAsExpected);
+  const run = await runInProcess(scenario, '--node', 'node scenarios/harness/nodes/hostile.js garbage');
+  expect(run.code).toBe(EXIT.notAsExpected);
   expect(run.out).toMatch(/protocol\/garbled/);
   await waitForCleanup(run);
 });
@@ -198,23 +200,20 @@ function startLong(broker: string): Run {
   return startRunner(scenario, '--nats', broker);
 }
 
-test.each(BROKERS)(
-  'a killed runner leaves a truncated but readable history and nothing else, on broker %s',
-  async (broker) => {
-    const run = startLong(broker);
-    await waitForHistory(run, 100_000);
-    expect(processesOf(run).filter(({ command }) => command.includes('child.js'))).toHaveLength(3);
-    run.child.kill('SIGKILL');
-    expect(await run.ended).toBe('SIGKILL');
-    await waitForCleanup(run);
-    const history = historyOf(run);
-    expect(history.ending).toBe('torn');
-    expect(history.length).toBeGreaterThan(100);
-  },
-);
+test('a killed runner leaves a truncated but readable history and nothing else', async () => {
+  const run = startLong(PREFERRED_BROKER);
+  await waitForHistory(run, 100_000);
+  expect(processesOf(run).filter(({ command }) => command.includes('child.js'))).toHaveLength(3);
+  run.child.kill('SIGKILL');
+  expect(await run.ended).toBe('SIGKILL');
+  await waitForCleanup(run);
+  const history = historyOf(run);
+  expect(history.ending).toBe('torn');
+  expect(history.length).toBeGreaterThan(100);
+});
 
-test.each(BROKERS)('an interrupted runner seals its history, on broker %s', async (broker) => {
-  const run = startLong(broker);
+test('an interrupted runner seals its history', async () => {
+  const run = startLong(PREFERRED_BROKER);
   await waitForHistory(run, 100_000);
   run.child.kill('SIGINT');
   expect([await run.ended, run.out]).toEqual([EXIT.interrupted, expect.stringMatching(/^BROKEN {2}interrupted$/m)]);

@@ -5,6 +5,9 @@ import { explore, run } from '../../../src/api/exports.js';
 import { toSatisfy } from '../../../src/api/jest.js';
 import { escapeXml } from '../../../src/report/escape.js';
 import { runCli } from '../../support/cli/run-cli.js';
+import { useSharedWorkers } from '../../support/shared-workers.js';
+
+useSharedWorkers();
 
 const folder = mkdtempSync(join(tmpdir(), 'one-screen-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -13,14 +16,23 @@ const junit = join(folder, 'junit.xml');
 const FEW_SEEDS = ['--first-seed', '1', '--seeds', '5', '--jobs', '1', '--out', folder];
 
 test('a search that passes is a passing test in JUnit', async () => {
-  const { code } = await runCli(['explore', 'mutex-ledger/reference-contention', ...FEW_SEEDS, '--junit', junit]);
+  const { code } = await runCli([
+    'explore',
+    'mutex-ledger/reference-contention',
+    ...FEW_SEEDS,
+    '--seeds',
+    '2',
+    '--junit',
+    junit,
+  ]);
   expect(code).toBe(0);
   expect(readFileSync(junit, 'utf8')).toContain('tests="1" failures="0" errors="0" skipped="0"');
 }, 60_000);
 
 test('the matcher takes a search, and an undecided one satisfies neither it nor its negation', async () => {
-  const result = await explore('mutex-ledger', {
-    mutant: 'tie-by-arrival',
+  const result = await explore('mutex-ledger/reference-contention', {
+    mutant: 'credit-forgotten',
+    seeds: 1,
     firstSeed: 1,
     jobs: 1,
     shrink: false,

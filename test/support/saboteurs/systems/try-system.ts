@@ -11,12 +11,18 @@ export interface SystemTrial {
   wrongVerdict?: string;
 }
 
-/** Runs `conform --sim` on a generated system, or `only` these scenarios. After a wrong verdict, the system's files are kept. */
-export async function trySystem(system: Blueprint, only?: string[]): Promise<SystemTrial> {
+/** The options of `conform` that shorten its suite. */
+export interface TrialScope {
+  only?: string[];
+  seeds?: number;
+}
+
+/** Runs `conform --sim` on a generated system. After a wrong verdict, the system's files are kept. */
+export async function trySystem(system: Blueprint, scope: TrialScope = {}): Promise<SystemTrial> {
   const folder = mkdtempSync(join(tmpdir(), 'touchstone-system-'));
   const file = writeSystem(system, folder);
   const options = { sim: true, jobs: 1, failFast: true, shrink: false, out: join(folder, 'runs') };
-  const result = await conform(file, { ...options, ...(only && { only }) });
+  const result = await conform(file, { ...options, ...scope });
   const { outcome } = result;
   if (outcome !== (system.sabotage === undefined ? 'as expected' : 'not as expected'))
     return { outcome, wrongVerdict: `${summarizeBlueprint(system)} (${file}):\n${result.explain()}` };
