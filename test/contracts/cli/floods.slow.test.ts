@@ -41,9 +41,9 @@ test('conform stops at the flood of a node that never empties its backlog', () =
     expect(sizeOf(paths.out)).toBeLessThan(MAX_OUTPUT_BYTES);
   }));
 
-test("a user's system is stopped at a flood that doubles", () =>
+test("a user's system is stopped at a flood of large messages", () =>
   inProject(
-    withScenario(withBug(CHATTER, 'double'), { network: { delay: '1ms' }, limits: { quiet: '1m' } }),
+    withScenario(withBug(CHATTER, 'large'), { network: { delay: '1ms' }, limits: { quiet: '1m' } }),
     async (project) => {
       const { code, output } = await project.run();
       expect(code).toBe(4);

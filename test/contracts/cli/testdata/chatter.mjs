@@ -3,13 +3,13 @@ import { createInterface } from 'node:readline';
 
 let [me, peers, mode, count] = ['', [], 'none', 0];
 const send = (dest, body) => console.log(JSON.stringify({ src: me, dest, body }));
-const ping = (dest) => send(dest, { type: 'ping' });
+const ping = (dest, fields) => send(dest, { type: 'ping', ...fields });
 
 const ON_PING = {
   none() {},
   heartbeats: (src) => send(src, { type: 'pong' }),
   bounce: (src) => ping(src),
-  double: () => peers.map((peer) => ping(peer)),
+  large: (src) => ping(src, { fill: 'x'.repeat(200_000) }),
 };
 
 createInterface({ input: process.stdin }).on('line', (line) => {
