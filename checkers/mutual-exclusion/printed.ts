@@ -1,3 +1,20 @@
+/**
+ * An unmodified program has no events for its critical sections, so the user's patterns pick printed lines that stand for request,
+ * enter and leave. Those lines were not written for that, and a correct lock can then seem broken. This file recognizes three cases:
+ *
+ *     a step is printed several times                       findRepeatedLines
+ *     "enter" is printed before the lock is granted         whyEnterMayBeEarly
+ *     "leave" is printed after the lock is released         whyLeaveMayBeLate
+ *
+ * The last two rest on timing. Suppose that the work takes 10 ms, and "enter" is printed before the wait:
+ *
+ *     p1   enter at 0 ms, leave at 10 ms
+ *     p2   enter at 1 ms, leave at 20 ms
+ *
+ * The sections overlap. But p2 takes twice as long as p1, and leaves one whole turn after it, so it seems to have waited. Without a
+ * lock, it would have left at 11 ms. Such an overlap is not reported as a violation.
+ */
+
 import { findFaultKind } from '../../src/history/fault-kinds.js';
 import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
@@ -13,8 +30,6 @@ import type { MemberEvent } from '../evidence/members/member-events.js';
 import { isPrintedEvent, memberEvidenceOf } from '../evidence/members/member-order.js';
 import type { CriticalSection } from './sections.js';
 
-/** What differs if critical sections are read from printed lines, which were not written to mark them. */
-
 const kindOf = ({ body }: MemberEvent) => String(body!.kind);
 
 export interface SectionOverlap {
@@ -24,7 +39,7 @@ export interface SectionOverlap {
 
 /**
  * A program may print a step once for each peer. Returns the lines to skip, so that each section is as short as they allow:
- * from its last enter to its first leave.
+ * from its last enter to its first leave. A run is a series of lines of one kind, so "enter enter leave leave leave" has two runs.
  */
 export function findRepeatedLines(
   { history, qualify, unjudged }: FindingsBuilder,
@@ -42,30 +57,39 @@ export function findRepeatedLines(
         `the pattern for "${kindOf(repeats[0])}" matches several lines in a row, so only the ${kept} of them counts`,
       );
   }
-  const users = [
-    ...Map.groupBy(lines, ({ member, life, body }) => `${member} ${life} ${readNamedField(body, key)}`).values(),
-  ];
-  const runsByUser = users.map((own) => splitIntoRuns(own.filter((line) => kindOf(line) !== request)));
+  // A user is one incarnation of a member at one lock.
+  const userOf = ({ member, life, body }: MemberEvent) => `${member} ${life} ${readNamedField(body, key)}`;
+  const linesByUser = [...Map.groupBy(lines, userOf).values()];
+  const runsByUser = linesByUser.map((own) => splitIntoRuns(own.filter((line) => kindOf(line) !== request)));
   // The end of the history may cut a member's last run short.
   const wholeRuns = runsByUser.flatMap((runs) => runs.slice(0, -1));
-  const [isEnterAlwaysRepeated, isLeaveAlwaysRepeated] = [enter, leave].map((kind) =>
-    wholeRuns.every((run) => kindOf(run[0]) !== kind || run.length > 1),
-  );
-  for (const [i, runs] of runsByUser.entries()) {
-    const ofKind = (kind: string | undefined) => users[i].filter((line) => kindOf(line) === kind);
-    // Each enter has its leave, so repeated enters are threads of one member that were inside together.
-    const isBalanced = ofKind(enter).length === ofKind(leave).length && !isEnterAlwaysRepeated;
-    for (const run of isBalanced ? [] : runs) {
-      if (kindOf(run[0]) === leave) skip(run.slice(1), 'first');
-      else skip(run.slice(0, -1), 'last');
-      if (kindOf(run[0]) === enter && run.length > 1 && !isEnterAlwaysRepeated)
-        unjudged('physical-overlap', 'ambiguous', describeUnreadLeave(run[0].member, run[0].row));
-      if (kindOf(run[0]) === leave && run.length > 1 && !isLeaveAlwaysRepeated)
-        unjudged('physical-overlap', 'ambiguous', describeUnreadEnter(run[1]));
-    }
-    const entered = ofKind(enter).filter(({ row }) => !skipped.has(row)).length;
-    for (const run of ofKind(request).length >= 2 * entered ? splitIntoRuns(users[i]) : [])
-      if (kindOf(run[0]) === request) skip(run.slice(1), 'first');
+  const isAlwaysRepeated = (kind: string | undefined) =>
+    wholeRuns.every((run) => kindOf(run[0]) !== kind || run.length > 1);
+  const isEnterAlwaysRepeated = isAlwaysRepeated(enter);
+  const isLeaveAlwaysRepeated = isAlwaysRepeated(leave);
+
+  /** Keeps one line of a run. If only some runs repeat, a line of the other kind may have been missed between the repeats. */
+  function shortenRun(run: readonly MemberEvent[]): void {
+    if (run.length === 1) return;
+    const kind = kindOf(run[0]);
+    if (kind === leave) skip(run.slice(1), 'first');
+    else skip(run.slice(0, -1), 'last');
+    if (kind === enter && !isEnterAlwaysRepeated)
+      unjudged('physical-overlap', 'ambiguous', describeUnreadLeave(run[0].member, run[0].row));
+    if (kind === leave && !isLeaveAlwaysRepeated)
+      unjudged('physical-overlap', 'ambiguous', describeUnreadEnter(run[1]));
+  }
+
+  for (const [user, own] of linesByUser.entries()) {
+    const ofKind = (kind: string | undefined) => own.filter((line) => kindOf(line) === kind);
+    // If each enter has its leave, repeated enters are threads of one member that were inside together. They all count.
+    const hasLeaveForEachEnter = ofKind(enter).length === ofKind(leave).length;
+    if (!hasLeaveForEachEnter || isEnterAlwaysRepeated) for (const run of runsByUser[user]) shortenRun(run);
+
+    // Successive requests may be distinct ones. They count as repeats only if there are at least two for each section.
+    const sectionCount = ofKind(enter).filter(({ row }) => !skipped.has(row)).length;
+    if (ofKind(request).length < 2 * sectionCount) continue;
+    for (const run of splitIntoRuns(own)) if (kindOf(run[0]) === request) skip(run.slice(1), 'first');
   }
   return skipped;
 }
@@ -90,7 +114,8 @@ export function describeUnreadLeave(member: string, row: number): string {
 /** A missing line shows that a member is stuck only if some client was kept waiting too. */
 export function mayHaveFinishedUnread(history: History, row: number): boolean {
   const { ending, end } = clientOperationsOf(history);
-  return isPrintedEvent(history, row) && ending.every((one, i) => one === ENDED_OK || (end[i] >= 0 && end[i] < row));
+  const keptNobodyWaiting = () => ending.every((one, i) => one === ENDED_OK || (end[i] >= 0 && end[i] < row));
+  return isPrintedEvent(history, row) && keptNobodyWaiting();
 }
 
 /** Whether the holder had worked alone, and had begun to release the lock, by the time that the next member entered. */
@@ -98,7 +123,10 @@ export function isPrintedHandover(history: History, { first, second }: SectionOv
   const leave = memberEvidenceOf(history)?.events.get(first.left!);
   if (history.header.host !== 'sim' || !leave?.isPrinted) return false;
   const { time } = history;
-  return leave.notBefore - time[first.entered!] > MIN_WORK && leave.notBefore <= time[second.entered!];
+  // `notBefore` is the earliest time at which the action behind the line may have happened.
+  const hasWorked = leave.notBefore - time[first.entered!] > MIN_WORK;
+  const mayHaveReleased = leave.notBefore <= time[second.entered!];
+  return hasWorked && mayHaveReleased;
 }
 
 export function noteInstantSections(
@@ -115,8 +143,12 @@ export function noteInstantSections(
 
 /** In ns. A shorter time may pass between any two statements. */
 const MIN_WORK = 5e6;
-/** A member that has waited needs only the release and its work, which is about half as long as asking and working, or more. */
+/**
+ * The least part of the shortest section that counts as one member's turn. A member that has waited needs only the release and its
+ * work, which is about half as long as asking and working, or more.
+ */
 const MIN_TURN_SHARE = 0.3;
+/** A time must exceed the usual one by this factor to show a wait. */
 const MIN_STRETCH = 1.1;
 
 /** The injected pauses, in the order in which they began. */
@@ -156,17 +188,29 @@ export function whyEnterMayBeEarly(
   overlaps: readonly SectionOverlap[],
 ): string | undefined {
   const { time } = history;
+  const lengthOf = (section: CriticalSection) => measureSection(history, section);
+
+  // 1. Measure the sections that cannot have waited, because nobody else left during them.
   const closed = sections.filter(({ entered, left }) => left !== undefined && isPrintedEvent(history, entered!));
   const leaves = closed.map(({ left }) => left!).sort((a, b) => a - b);
-  const lengthOf = (section: CriticalSection) => measureSection(history, section);
-  const unhindered = closed.filter(({ entered, left }) => leaves[firstAbove(leaves, entered!)] === left);
-  const lengths = unhindered.map(lengthOf).sort((a, b) => a - b);
+  const isNextToLeave = ({ entered, left }: CriticalSection) => leaves[firstAbove(leaves, entered!)] === left;
+  const usualLengths = closed
+    .filter(isNextToLeave)
+    .map(lengthOf)
+    .sort((a, b) => a - b);
+  const shortest = usualLengths[0];
+  const longest = usualLengths.at(-1)!;
+
+  // 2. The members of each overlap must leave at least a turn apart.
   const pairs = overlaps
     .filter(({ first, second }) => first.left !== undefined && second.left !== undefined)
     .map(({ first, second }) => [first, second].sort((a, b) => a.left! - b.left!));
-  const takeTurns = pairs.every(([a, b]) => time[b.left!] - time[a.left!] >= MIN_TURN_SHARE * lengths[0]);
-  const stretched = pairs.filter(([, later]) => lengthOf(later) > MIN_STRETCH * lengths.at(-1)!);
-  if (!takeTurns || 2 * stretched.length <= pairs.length) return undefined;
+  const takeTurns = pairs.every(([a, b]) => time[b.left!] - time[a.left!] >= MIN_TURN_SHARE * shortest);
+  if (!takeTurns) return undefined;
+
+  // 3. In most overlaps, the section that ends later must be unusually long.
+  const stretched = pairs.filter(([, later]) => lengthOf(later) > MIN_STRETCH * longest);
+  if (2 * stretched.length <= pairs.length) return undefined;
   const [[earlier, later]] = stretched;
   return `the sections of ${earlier.node} and ${later.node} overlap, but ${later.node} seems to have waited for its turn after event ${later.entered}. The pattern for "${history.header.spec.mutualExclusion!.enter}" may be too early: match a line that is printed after the lock is granted`;
 }
@@ -180,27 +224,33 @@ export function whyLeaveMayBeLate(
   sections: readonly CriticalSection[],
   overlaps: readonly SectionOverlap[],
 ): string | undefined {
-  const { time } = history;
   const waitStarts = findWaitStarts(history, sections);
+
+  // 1. Each holder must have been alone for a turn before its rival entered.
   const closed = sections.filter(({ left }) => isPrintedEvent(history, left!));
   const shortest = closed.reduce((min, section) => Math.min(min, measureSection(history, section)), Infinity);
-  const headStart = Math.max(MIN_WORK, MIN_TURN_SHARE * shortest);
-  const leadOf = ({ first, second }: SectionOverlap) =>
+  const turn = Math.max(MIN_WORK, MIN_TURN_SHARE * shortest);
+  const timeAloneOf = ({ first, second }: SectionOverlap) =>
     measureUnpaused(history, [first.node], first.entered!, second.entered!);
-  if (overlaps.some((overlap) => leadOf(overlap) < headStart)) return undefined;
-  // A section without a line for leaving is not among `overlaps`, but its line for entering still shows a rival's lead.
+  if (overlaps.some((overlap) => timeAloneOf(overlap) < turn)) return undefined;
+
+  // 2. A section without a line for leaving is not among `overlaps`, so test the same on successive lines for entering. Those are
+  // rivals only if there is a single lock, and a section has one such line.
+  const { time, process } = history;
   const enters = rowsOfKind(history, 'node', history.header.spec.mutualExclusion!.enter);
-  const isTooSoon = (row: number, i: number) =>
-    history.process[row] !== history.process[enters[i - 1]] && time[row] - time[enters[i - 1]] < headStart;
-  // That holds only for a single lock, and only if a section has one such line.
-  if (enters.length < 2 * waitStarts.size && sections.every(({ lock }) => lock === '') && enters.some(isTooSoon))
-    return undefined;
+  const hasOneEnterEach = enters.length < 2 * waitStarts.size;
+  const hasOneLock = sections.every(({ lock }) => lock === '');
+  const followsRivalTooSoon = (row: number, i: number) =>
+    i > 0 && process[row] !== process[enters[i - 1]] && time[row] - time[enters[i - 1]] < turn;
+  if (hasOneEnterEach && hasOneLock && enters.some(followsRivalTooSoon)) return undefined;
+
+  // 3. At least half of the rivals must have waited clearly longer than the shortest wait.
   const waitOf = (section: CriticalSection, holder = section.node) =>
     measureUnpaused(history, [section.node, holder], waitStarts.get(section)!, section.entered!);
-  const unhindered = [...waitStarts.keys()].reduce((min, section) => Math.min(min, waitOf(section)), Infinity);
+  const shortestWait = [...waitStarts.keys()].reduce((min, section) => Math.min(min, waitOf(section)), Infinity);
   // A paused holder releases nothing, so a member that got in during its pause has not waited for a release in that time.
   const delayed = overlaps.filter(
-    ({ first, second }) => waitOf(second, first.node) > MIN_STRETCH * unhindered + MIN_WORK,
+    ({ first, second }) => waitOf(second, first.node) > MIN_STRETCH * shortestWait + MIN_WORK,
   );
   if (2 * delayed.length < overlaps.length) return undefined;
   const [{ first, second }] = delayed;
@@ -216,8 +266,9 @@ function findWaitStarts(history: History, sections: readonly CriticalSection[]):
     for (const [i, section] of own.entries()) {
       const { entered, requested } = section;
       if (entered === undefined) continue;
-      const start = requested ?? Math.max(requests[firstAbove(requests, entered) - 1] ?? 0, own[i - 1]?.left ?? 0);
-      starts.set(section, start);
+      const lastClientRequest = requests[firstAbove(requests, entered) - 1] ?? 0;
+      const previousLeave = own[i - 1]?.left ?? 0;
+      starts.set(section, requested ?? Math.max(lastClientRequest, previousLeave));
     }
   }
   return starts;

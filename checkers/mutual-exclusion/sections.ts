@@ -1,3 +1,15 @@
+/**
+ * Reads critical sections from the nodes' local events. For each lock, a node must report request, enter and leave in that order:
+ *
+ *     event 3    n1 request     opens the section
+ *     event 8    n1 enter
+ *     event 12   n1 leave       {node: n1, request: 1, requested: 3, entered: 8, left: 12}
+ *     event 15   n1 leave       a violation, because n1 is not inside
+ *
+ * A program need not report every kind of event. If n1 never reports a request, its enter without one is no violation, and the rules
+ * about requests are not checked. So `findUnreportedSectionEvents` runs first, and `createSectionReader` takes its result.
+ */
+
 import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { readNamedField } from '../../src/history/rename.js';
@@ -40,37 +52,50 @@ const RULES_NEEDING = {
 };
 
 /**
- * Finds nodes that never report request, enter or leave events although their messages show that those steps happened,
- * and marks the affected rules as not checked. Nodes that never report entering are excluded from the check.
+ * Returns for each kind of event the nodes that take that step without ever reporting it, and marks the affected rules as not
+ * checked. Nodes that never report entering are excluded from the check.
  */
 export function findUnreportedSectionEvents(findings: FindingsBuilder, spec: MutualExclusionSpec) {
   const { history } = findings;
-  const { messages } = spec;
-  const nodesOmitting = (event: 'request' | 'enter' | 'leave'): Set<string> => {
-    if (spec[event] === undefined) return new Set(history.header.nodes);
-    const sent = event === 'request' ? messages?.request : messages?.release;
-    if (sent === undefined) return event === 'enter' ? nodesLeavingWithoutEnter() : nodesEnteringWithout(event);
-    const nodes = nodesOmittingEvent(history, spec[event], { sent: [sent] });
-    const why = `${[...nodes].join(', ')} sent ${sent} but never reported the local event "${spec[event]}"`;
-    if (nodes.size > 0) findings.lacksEvent(RULES_NEEDING[event], spec[event], why);
-    return nodes;
+
+  function findNodesOmitting(event: keyof typeof RULES_NEEDING): Set<string> {
+    const kind = spec[event];
+    if (kind === undefined) return new Set(history.header.nodes);
+    const markUnchecked = (nodes: Set<string>, proof: string) => {
+      if (nodes.size > 0) findings.lacksEvent(RULES_NEEDING[event], kind, `${[...nodes].join(', ')} ${proof}`);
+      return nodes;
+    };
+    // A message is the best proof of a step. A release message shows that its sender has both entered and left.
+    const message = event === 'request' ? spec.messages?.request : spec.messages?.release;
+    if (message !== undefined) {
+      const senders = nodesOmittingEvent(history, kind, { sent: [message] });
+      return markUnchecked(senders, `sent ${message} but never reported the local event "${kind}"`);
+    }
+    // Without messages, a leave proves an enter, and an enter proves the other two steps.
+    if (event === 'enter') return findNodesLeavingWithoutEnter(history, spec);
+    const entering = findNodesEnteringWithout(history, spec, kind);
+    return markUnchecked(entering, `reported "${spec.enter}" but never the local event "${kind}"`);
+  }
+
+  return {
+    enter: findNodesOmitting('enter'),
+    request: findNodesOmitting('request'),
+    leave: findNodesOmitting('leave'),
   };
-  const nodesLeavingWithoutEnter = () => {
-    const neverLeaving = nodesOmittingEvent(history, spec.leave);
-    return new Set([...nodesNeverReporting(history, spec.enter)].filter((node) => !neverLeaving.has(node)));
-  };
-  const nodesEnteringWithout = (event: 'request' | 'leave') => {
-    const neverEntering = nodesOmittingEvent(history, spec.enter);
-    const entering = history.processes.filter(
-      ({ role, participant }) => role === 'node' && !neverEntering.has(participant),
-    );
-    const neverReporting = nodesNeverReporting(history, spec[event]);
-    const nodes = new Set(entering.map(({ participant }) => participant).filter((node) => neverReporting.has(node)));
-    const why = `${[...nodes].join(', ')} reported "${spec.enter}" but never the local event "${spec[event]}"`;
-    if (nodes.size > 0) findings.lacksEvent(RULES_NEEDING[event], spec[event], why);
-    return nodes;
-  };
-  return { enter: nodesOmitting('enter'), request: nodesOmitting('request'), leave: nodesOmitting('leave') };
+}
+
+/** Returns the nodes that report leaving, and whose program never reports entering, at any node. */
+function findNodesLeavingWithoutEnter(history: History, spec: MutualExclusionSpec): Set<string> {
+  const neverLeaving = nodesOmittingEvent(history, spec.leave);
+  return new Set([...nodesNeverReporting(history, spec.enter)].filter((node) => !neverLeaving.has(node)));
+}
+
+/** Returns the nodes that report entering, and whose program never reports `kind`, at any node. */
+function findNodesEnteringWithout(history: History, spec: MutualExclusionSpec, kind: string): Set<string> {
+  const neverEntering = nodesOmittingEvent(history, spec.enter);
+  const neverReporting = nodesNeverReporting(history, kind);
+  const nodes = history.processes.filter(({ role }) => role === 'node').map(({ participant }) => participant);
+  return new Set(nodes.filter((node) => !neverEntering.has(node) && neverReporting.has(node)));
 }
 
 /**
@@ -135,7 +160,8 @@ export function createSectionReader(
       reportMisstep(row, `entered the critical section twice for request ${number}`, requested.entered);
     else if (requested === undefined && !unreported.request.has(participant))
       reportMisstep(row, `entered the critical section for request ${number}, which it never made`);
-    const section = requested === undefined || requested.entered !== undefined ? open(user, number) : requested;
+    const isFirstEnterOfRequest = requested !== undefined && requested.entered === undefined;
+    const section = isFirstEnterOfRequest ? requested : open(user, number);
     section.entered = row;
     if (inside === undefined) held[process]++;
     user.inside = section;
@@ -199,15 +225,17 @@ interface LockUser {
   enters: number;
 }
 
-/** A key that names the request instead of the lock leaves no sections to compare. */
+/** Warns if no lock was taken twice. The spec's `key` may then name the request instead of the lock, which leaves nothing to compare. */
 export function noteUnrepeatedLocks(
   { history, miss, warn }: FindingsBuilder,
   { key }: MutualExclusionSpec,
   sections: readonly CriticalSection[],
 ): void {
+  // A prescribed protocol fixes the key, so only a user's own spec can have this mistake.
   if (!traitsOf(history.header.spec).allowsUndeclaredNames) return;
   const locks = sections.map(({ lock }) => lock);
-  if (key === undefined || locks.length <= 1 || new Set(locks).size < locks.length) return;
+  const isSomeLockRepeated = new Set(locks).size < locks.length;
+  if (key === undefined || locks.length <= 1 || isSomeLockRepeated) return;
   const why = `no lock was taken twice, so no critical sections were compared. The field "${key}" must name the lock`;
   warn(why);
   miss({ why, settings: { workload: {} } });

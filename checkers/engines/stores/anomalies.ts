@@ -8,6 +8,18 @@
  *     writes-follow-reads   the reader read a write of a session that had read it
  *
  * The last two describe the state of one replica, so both reads must have gone to the same node, as far as that is known.
+ *
+ * A link joins a read to the write that it returned, which is the link's source. An operation is named by its position in a
+ * topological order of the causal graph, so of two operations in one session, the later has the higher position:
+ *
+ *     0  c1: write x = 1
+ *     1  c1: write y = 1
+ *     2  c2: read y = 1       link 0, with source 1
+ *     3  c2: read x = 0       link 1, with source FROM_START
+ *
+ * stale-reads.ts reports `link` 1, `reader` 3 and the missed writes `newer` [0]. This file then looks for each guarantee's chain.
+ * c2 has neither written nor read x before, so the first two hold. But by link 0 it has read a later write of c1. That violates
+ * monotonic-writes, with the chain [0].
  */
 
 import type { WorkLeft } from '../../base/search-budget.js';
@@ -33,7 +45,7 @@ export interface StoreAnomaly {
   /** `stale`: the read must reflect `newer`. `reordered`: a replica has applied both writes, in the wrong order. */
   is: 'stale' | 'reordered';
   link: number;
-  /** A position. */
+  /** The position of a write. */
   newer: number;
   /** The chain from `newer` to the read. */
   chain: LinkChain;
@@ -42,6 +54,7 @@ export interface StoreAnomaly {
 /** Returns the node that served an operation, in any encoding. */
 export type NodeOfOperation = (operation: number) => unknown;
 
+/** Returns the anomaly if a guarantee forbids this stale read. `newer` are the writes that it misses: all of one session, in order. */
 type ReadCheck = (link: number, reader: number, newer: Int32Array) => Omit<StoreAnomaly, 'link'> | undefined;
 
 /** Returns a function that lists up to `max` anomalies, one for each read. The list is incomplete if the limit is exceeded. */
@@ -57,6 +70,7 @@ export function createAnomalySearch(graph: StoreGraph, nodeOf: NodeOfOperation) 
       if (anomaly !== undefined) byReader.set(reader, { ...anomaly, link });
       return byReader.size >= max;
     });
+    /** Whether the guarantee requires that replicas apply `older` before `newer`. The last case is writes-follow-reads. */
     const isForbidden = (older: number, newer: number): boolean => {
       if (guarantee === 'monotonic-writes') return graph.session[older] === graph.session[newer];
       if (guarantee === 'causal-order') return findChain(graph, older, newer, limit) !== undefined;
@@ -75,6 +89,7 @@ function createReadChecks(
 ): Record<ClientGuarantee, ReadCheck> {
   const { session, source, links } = graph;
   const keyOf = (link: number) => links.log.keyOf[links.log.version[links.access[link]]];
+  /** Whether the session of `upTo` had read the write by that position. */
   const hasRead = (write: number, upTo: number) => observations.findRead(write, upTo, limit) !== undefined;
 
   /** Finds an earlier read of the same key in the session, which returned one of the writes. */
@@ -115,23 +130,29 @@ function createReadChecks(
       return found && { is: 'stale', ...found };
     },
     'monotonic-writes'(link, reader, newer) {
-      const seen = observations.findLatest(reader, session[newer[0]]);
-      if (seen !== undefined && source[seen] > newer[0]) return { is: 'stale', newer: newer[0], chain: [seen] };
-      const isSameSession = source[link] !== FROM_START && session[source[link]] === session[newer[0]];
+      const missed = newer[0];
+      const writer = session[missed];
+      // The reader has seen a later write of the same session at this node, so the node must have the missed one.
+      const seen = observations.findLatest(reader, writer);
+      if (seen !== undefined && source[seen] > missed) return { is: 'stale', newer: missed, chain: [seen] };
+      // Or the node has applied two writes of that session in reverse.
+      const isSameSession = source[link] !== FROM_START && session[source[link]] === writer;
       return isSameSession ? findReordering(link, reader, newer) : undefined;
     },
     'writes-follow-reads'(link, reader, newer) {
-      for (const write of newer) {
-        for (const read of observations.readersOf(write, reader)) {
+      // Some session read a missed write and then wrote, and the reader has seen that second write at this node.
+      for (const missed of newer) {
+        for (const read of observations.readersOf(missed, reader)) {
           limit.steps -= MAP_COST;
-          const at = readerOf(graph, read);
-          const seen = observations.findLatest(reader, session[at]);
-          if (seen !== undefined && source[seen] >= at) return { is: 'stale', newer: write, chain: [read, seen] };
+          const readAt = readerOf(graph, read);
+          const seen = observations.findLatest(reader, session[readAt]);
+          if (seen !== undefined && source[seen] >= readAt) return { is: 'stale', newer: missed, chain: [read, seen] };
         }
       }
+      // Or a session read the returned write and then overwrote it, and the node has applied the two in reverse.
       if (source[link] === FROM_START) return undefined;
-      const followers = newer.filter((write) => hasRead(source[link], write));
-      return findReordering(link, reader, followers);
+      const writesAfterReading = newer.filter((write) => hasRead(source[link], write));
+      return findReordering(link, reader, writesAfterReading);
     },
   };
 }
@@ -142,8 +163,12 @@ type Observations = ReturnType<typeof createObservations>;
 function createObservations(graph: StoreGraph, nodeOf: NodeOfOperation) {
   const { links, operation, session, source } = graph;
   let readers: ReturnType<typeof indexReaders> | undefined;
+  /** Returns the links whose source is the write, as far as the position `upTo`. */
   const readersOf = (write: number, upTo: number) => (readers ??= indexReaders(graph))(write, upTo);
-  /** By session, node and the session that was read from: the reads that returned a later write than all before them. */
+  /**
+   * `progress[reading session].get(node).get(writing session)` lists the reads that returned a later write than all before them:
+   * their positions in `at`, and their links.
+   */
   let progress: Map<unknown, Map<number, { at: number[]; links: number[] }>>[] | undefined;
 
   function indexProgress(): NonNullable<typeof progress> {
@@ -153,7 +178,8 @@ function createObservations(graph: StoreGraph, nodeOf: NodeOfOperation) {
         if (source[link] < 0) continue;
         const bySession = index[session[at]].getOrInsertComputed(nodeOf(operation[at]), () => new Map());
         const reads = bySession.getOrInsertComputed(session[source[link]], () => ({ at: [], links: [] }));
-        if (reads.links.length > 0 && source[reads.links.at(-1)!] >= source[link]) continue;
+        const isLaterWrite = reads.links.length === 0 || source[link] > source[reads.links.at(-1)!];
+        if (!isLaterWrite) continue;
         reads.at.push(at);
         reads.links.push(link);
       }
@@ -172,13 +198,20 @@ function createObservations(graph: StoreGraph, nodeOf: NodeOfOperation) {
     },
     /** Finds the link to the latest write of `writer` that the reader's session has read at the reader's node. */
     findLatest(reader: number, writer: number): number | undefined {
-      const reads = (progress ??= indexProgress())[session[reader]].get(nodeOf(operation[reader]))?.get(writer);
-      return reads?.links[firstAboveIn(reads.at, 0, reads.at.length, reader) - 1];
+      progress ??= indexProgress();
+      const reads = progress[session[reader]].get(nodeOf(operation[reader]))?.get(writer);
+      if (reads === undefined) return undefined;
+      const readsSoFar = firstAboveIn(reads.at, 0, reads.at.length, reader);
+      return reads.links[readsSoFar - 1];
     },
   };
 }
 
-/** Finds lists that have an element behind one that must follow it. Only pairs against the topological order can be such. */
+/**
+ * Finds reads of a list whose elements are in a forbidden order. Such a read has one link for each element, in the order of the list.
+ * If their sources are at the positions 2, 7 and 5, only the pair of 7 and 5 is tested: a write never causally precedes one at a
+ * lower position.
+ */
 function findReorderedAppends(
   { links, operation, source }: StoreGraph,
   isForbidden: (older: number, newer: number) => boolean,
@@ -190,17 +223,23 @@ function findReorderedAppends(
   for (let i = 0; i < log.kind.length; i++) if (log.kind[i] === ACCESS.append) isList[log.keyOf[log.version[i]]] = 1;
   if (!isList.includes(1)) return [];
   const anomalies: StoreAnomaly[] = [];
-  /** For each write: the later ones that were tested against it. */
+  /** For each write: the later ones that were tested against it. Many reads show the same pair. */
   const tested = new Map<number, number[]>();
-  /** For each link: the latest source of its read so far. */
+  /** For each link: the highest source among the links of its read, up to this one. */
   const latest = new Int32Array(source.length);
-  for (let link = 0, begin = 0; link < source.length && anomalies.length < max && limit.steps >= 0; link++) {
-    if (access[link] !== access[begin]) begin = link;
+  let firstOfRead = 0;
+  for (let link = 0; link < source.length && anomalies.length < max && limit.steps >= 0; link++) {
+    if (access[link] !== access[firstOfRead]) firstOfRead = link;
     const older = source[link];
-    latest[link] = Math.max(older, link > begin ? latest[link - 1] : -1);
-    if (older < 0 || older === latest[link] || cell[link] >= log.keys || isList[cell[link]] === 0) continue;
+    latest[link] = Math.max(older, link > firstOfRead ? latest[link - 1] : -1);
+    const isBehindLaterWrite = older >= 0 && older < latest[link];
+    if (!isBehindLaterWrite) continue;
+    // A link to a cell beyond the keys stands for an element that the read lacks.
+    const isListElement = cell[link] < log.keys && isList[cell[link]] !== 0;
+    if (!isListElement) continue;
     const known = tested.getOrInsertComputed(operation[older], () => []);
-    for (let earlier = link - 1; earlier >= begin && latest[earlier] > older; earlier--) {
+    // Walk back through the list while later writes remain in it.
+    for (let earlier = link - 1; earlier >= firstOfRead && latest[earlier] > older; earlier--) {
       const newer = source[earlier];
       limit.steps -= 1 + known.length;
       if (newer <= older || known.includes(newer)) continue;

@@ -1,3 +1,13 @@
+/**
+ * Tracks which cluster owns each account. The header gives the first owner, and migrations change it. Nodes normally report that
+ * with a `move` event. If the nodes of the old owner never report one, the account is untracked, and its moves are inferred from signs
+ * of ownership: a cluster changes the account, locks it, or lists it in a dump. For an untracked account that starts in g1:
+ *
+ *     event 10   a client requests its migration to g2
+ *     event 14   g1 debits it       no move, because g1 is the owner already
+ *     event 30   g2 credits it      a move from g1 to g2, at event 30
+ */
+
 import { type AccountHolders, holdersOf } from '../../../src/history/groups.js';
 import type { Header } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
@@ -29,7 +39,6 @@ export interface OwnershipTimeline extends AccountHolders {
   ofAccount(account: string, row?: number): number;
 }
 
-/** Tracks which cluster owns each account over the course of the history. */
 export const ownershipTimelineOf: (history: History) => OwnershipTimeline = oncePerHistory((history) => {
   const initial = holdersOf(history.header);
   const moves: AccountMove[] = [];
@@ -43,10 +52,13 @@ export const ownershipTimelineOf: (history: History) => OwnershipTimeline = once
   const signs = findOwnershipSigns(history).map(({ row, account, group }) => ({ row, account, to: group }));
   for (const move of [...reported, ...signs].sort((a, b) => a.row - b.row)) {
     const from = ofAccount(move.account);
-    if (from === move.to && untrackedAccountsOf(history).has(move.account)) continue;
+    // Most signs only confirm the current owner.
+    const confirmsOwner = from === move.to && untrackedAccountsOf(history).has(move.account);
+    if (confirmsOwner) continue;
+    const accountMove = { from, ...move };
     const known = byAccount.getOrInsertComputed(move.account, () => ({ moves: [], rows: [] }));
-    moves.push({ from, ...move });
-    known.moves.push(moves.at(-1)!);
+    moves.push(accountMove);
+    known.moves.push(accountMove);
     known.rows.push(move.row);
   }
   const movesOf = (account: string) => byAccount.get(account)?.moves ?? [];

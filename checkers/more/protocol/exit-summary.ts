@@ -1,3 +1,14 @@
+/**
+ * Reduces a program's exit to one line. The history records the exit status and the first line of output on one line, and further
+ * output below it. The summary keeps the status, and the line that most likely names the cause:
+ *
+ *     code 1: started                 the status, and the first line
+ *     FATAL no database               the last line that mentions an error
+ *     shutting down
+ *
+ * This becomes "code 1: FATAL no database". Without the second line, it would be "code 1: started ... shutting down".
+ */
+
 import { splitExitWhy } from '../../../src/history/recorded-why.js';
 import { collapseRepeats, truncateText } from '../../../src/support/text/format-text.js';
 import { findFinalException, findRustPanic, GO_CAUSE, STACK_FRAME } from '../../../src/support/text/stack-traces.js';
@@ -10,8 +21,11 @@ export function describeExitCause(recorded: string): string {
   const [code = status, first = ''] = splitExitWhy(status.trimEnd());
   // A program that a signal has killed, or that exits with 0, has survived its last exception.
   const mayHaveThrown = /^code [1-9]\d?$/.test(code);
-  const exception = mayHaveThrown && !findRustPanic(recorded) ? findFinalException([first, ...output]) : undefined;
-  if (exception !== undefined) return truncateNodeText(`${code}: ${exception}`);
+  // `summarizeExit` finds the message of a Rust panic.
+  if (mayHaveThrown && !findRustPanic(recorded)) {
+    const exception = findFinalException([first, ...output]);
+    if (exception !== undefined) return truncateNodeText(`${code}: ${exception}`);
+  }
   return summarizeExit([status, ...output.filter((line) => !STACK_FRAME.test(line))].join('\n'));
 }
 
@@ -20,17 +34,29 @@ export function describeExitCause(recorded: string): string {
  * The first line of output follows the status. It is left out if it is unrelated to a later error.
  */
 export function summarizeExit(recorded: string): string {
-  const [status, ...output] = recorded.split('\n').map((line) => line.trim());
-  const [code, first] = splitExitWhy(status);
-  const cause = findRustPanic(recorded) ?? [first ?? '', ...output].findLast((line) => GO_CAUSE.test(line));
-  if (cause !== undefined) return truncateNodeText(`${code}: ${cause}`);
-  const errors = output.filter((line) => ERROR_WORDS.test(line));
-  const last = (errors.length > 0 ? errors : output.filter((line) => line !== '')).at(-1);
-  // A link repeats the first line, and adds its place.
-  if (first && last?.startsWith(first)) return truncateNodeText(`${code}: ${last}`);
-  if (errors.length > 0 && first !== undefined && !ERROR_WORDS.test(first) && !first.startsWith('Traceback'))
-    return truncateNodeText(`${code}: ${last}`);
-  return truncateNodeText(last === undefined ? status : `${status.replace(/ \.{3}$/, '')} ... ${last}`);
+  const [heading, ...output] = recorded.split('\n').map((line) => line.trim());
+  // Both are undefined unless the heading has a status and a line of output.
+  const [status, first] = splitExitWhy(heading);
+
+  // 1. Rust and Go mark the cause of a panic.
+  const panic = findRustPanic(recorded) ?? [first ?? '', ...output].findLast((line) => GO_CAUSE.test(line));
+  if (panic !== undefined) return truncateNodeText(`${status}: ${panic}`);
+
+  // 2. Choose one of the further lines.
+  const lastError = output.findLast((line) => ERROR_WORDS.test(line));
+  const chosen = lastError ?? output.findLast((line) => line !== '');
+  if (chosen === undefined) return truncateNodeText(heading);
+
+  // 3. Drop the first line if it adds nothing. "Error: x" may be repeated with its place, as "Error: x at a.js:4".
+  const isFirstRepeated = first !== undefined && first !== '' && chosen.startsWith(first);
+  const isFirstUnrelated = lastError !== undefined && first !== undefined && !beginsErrorReport(first);
+  if (isFirstRepeated || isFirstUnrelated) return truncateNodeText(`${status}: ${chosen}`);
+  const withoutEllipsis = heading.replace(/ \.{3}$/, '');
+  return truncateNodeText(`${withoutEllipsis} ... ${chosen}`);
+}
+
+function beginsErrorReport(line: string): boolean {
+  return ERROR_WORDS.test(line) || line.startsWith('Traceback');
 }
 
 /** Truncates text written by a program under test to 200 characters, so that it fits in a message. */

@@ -14,7 +14,13 @@ import { findRealm } from './operations.js';
  *     export const payments = { always: {...} }     a rule group
  *
  * A rule that is silently left out would let a run pass. So every export that looks like rules is either merged or refused
- * with an error. `Object(value)` lets this file read the fields of any value, even of null.
+ * with an error. There are two stages. `mergeExportedRules` collects the exports in one object, and `parseRules` validates that:
+ *
+ *     export default { always: { a } }              merged: { always: { a, b }, eventualy: { c } }
+ *     export const payments = { always: { b } }
+ *     export const eventualy = { c }                error:  eventualy: unknown key; did you mean "eventually"?
+ *
+ * The first stage therefore keeps what is misspelled or malformed. `Object(value)` reads the fields of any value, even of null.
  */
 
 const SECTIONS = ['always', 'eventually'] as const;
@@ -33,30 +39,41 @@ const isSection = (key: string): key is UserRule['section'] => SECTIONS.some((se
  * export, of `always` and `eventually`, and of other exports with these keys. Throws a CheckerError.
  */
 export function mergeExportedRules(module: unknown, label: string, isFile: boolean): unknown {
+  // 1. Find the main export. Without a default export, it is the module itself.
   let main = mainExportOf(module);
   if (Object(main).check && SECTIONS.some((section) => hasRule(Object(main)[section])))
     throw new CheckerError(`${label} has both "check" and rules, which would not run`, ['one file for each']);
   const hasDefaultExport = main !== module;
   if (!hasDefaultExport) {
+    // The named exports may be the fields of a checker.
     if (!looksLikeRules(main)) return main;
     main = withoutGroupsAndHelpers(module, isFile);
   }
-  // A CommonJS module that was compiled from TypeScript has its named exports under `default`.
-  const named = [module, Object(module).default].flatMap((level) =>
-    level === main ? [] : Object.entries(Object(level)),
-  );
+
+  // 2. Find the sections in the named exports.
+  const named = listNamedExports(module, main);
   rejectUnusedChecker(main, named, label);
   const sections = named.flatMap(([key, value]) => listSectionsOfExport(key, value));
   if (sections.length === 0) return main;
+
+  // 3. Add them to the main export.
   if (!looksLikeRules(main))
     throw new CheckerError(`${label} exports rules beside a default export that has none`, ['one file for each']);
   const merged: Record<string, unknown> = { ...(main as object) };
-  for (const [section, rules] of sections)
-    if (merged[section] !== rules) merged[section] = mergeSection(Object(merged[section]), rules, label);
+  for (const [section, rules] of sections) {
+    const isAlreadyInMain = merged[section] === rules;
+    if (!isAlreadyInMain) merged[section] = mergeSection(Object(merged[section]), rules, label);
+  }
   return merged;
 }
 
 type NamedValue = [name: string, value: unknown];
+
+/** A CommonJS module that was compiled from TypeScript has its named exports under `default`. The fields of `main` are no exports. */
+function listNamedExports(module: unknown, main: unknown): NamedValue[] {
+  const containers = [module, Object(module).default].filter((container) => container !== main);
+  return containers.flatMap((container) => Object.entries(Object(container)));
+}
 
 /** Keeps the sections, and any unknown export that `parseRules` must report. */
 function withoutGroupsAndHelpers(module: unknown, isFile: boolean): object {
@@ -76,12 +93,19 @@ function rejectUnusedChecker(main: unknown, named: readonly NamedValue[], label:
 
 /** Returns the export itself if it is a section, or else the sections in it. Misspelled ones count, so that they are reported. */
 function listSectionsOfExport(key: string, value: unknown): NamedValue[] {
-  if (key === 'default' || typeof value !== 'object' || value === null) return isSection(key) ? [[key, value]] : [];
-  const resemblesSection = (name: string) => looksLikeRules({ [name]: undefined });
+  if (key === 'default') return [];
+  // A section that is no object, such as a single function, is kept for `parseRules` to refuse.
+  if (typeof value !== 'object' || value === null) return isSection(key) ? [[key, value]] : [];
   const candidates: NamedValue[] = resemblesSection(key) ? [[key, value]] : Object.entries(value);
-  return candidates.filter(([name, rules]) =>
-    isSection(name) ? hasRule(rules) : resemblesSection(name) && hasFunction(rules),
-  );
+  return candidates.filter(isMeantAsSection);
+}
+
+const resemblesSection = (name: string) => looksLikeRules({ [name]: undefined });
+
+/** Data may have such a name by chance, so there must be a function in it. Under the exact name, an inherited one is enough. */
+function isMeantAsSection([name, rules]: NamedValue): boolean {
+  if (isSection(name)) return hasRule(rules);
+  return resemblesSection(name) && hasFunction(rules);
 }
 
 /** Adds rules to a section. A function that is exported twice counts once, but two functions must not share a name. */
@@ -108,13 +132,20 @@ const isRuleGroup = (value: unknown) =>
 
 /** Returns the name of a method that a section inherits, unless it is a helper that the section uses through `this`. */
 function findInheritedRule(section: unknown): string | undefined {
+  const methods = listMethods(section);
+  const ownNames = ['constructor', ...Object.keys(Object(section))];
+  const isUsedByMethod = (name: string) => methods.some(([, run]) => parseFunction(run)?.fields.has(name));
+  const inherited = methods.find(([name]) => !ownNames.includes(name) && !isUsedByMethod(name));
+  return inherited?.[0];
+}
+
+/** Lists the functions of an object and of its prototypes, except for built-in ones such as `toString`. */
+function listMethods(object: unknown): [name: string, run: object][] {
   const methods: [name: string, run: object][] = [];
-  for (let level = Object(section); level !== null; level = Object.getPrototypeOf(level))
+  for (let level = Object(object); level !== null; level = Object.getPrototypeOf(level))
     for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(level)))
       if (typeof value === 'function' && !String(value).endsWith('{ [native code] }')) methods.push([name, value]);
-  const isUsed = (name: string) => methods.some(([, run]) => parseFunction(run)?.fields.has(name));
-  const own = ['constructor', ...Object.keys(Object(section))];
-  return methods.find(([name]) => !own.includes(name) && !isUsed(name))?.[0];
+  return methods;
 }
 
 /** Validates a user's rules. Throws a CheckerError that lists all problems. */

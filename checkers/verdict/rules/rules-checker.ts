@@ -1,3 +1,17 @@
+/**
+ * Runs a user's rules on a history. A rule is a function that throws if it is violated. An `always` rule is called for each operation,
+ * and an `eventually` rule once, with the final reads.
+ *
+ * A rule that does not throw may simply have tested nothing. So it is replayed, to learn how much its silence means. For the rule
+ * `if (op.type === 'book') assert(op.result.seat > 0)`:
+ *
+ *     a booking returned seat 0                       a violation
+ *     all bookings returned positive seats            it held, and was tested
+ *     nobody booked                                   it was idle, so the verdict is unknown
+ *
+ * A rule is broken if it cannot fail, uses a misspelled name, or keeps state between calls. That verdict is unknown too.
+ */
+
 import type { History } from '../../../src/history/history.js';
 import { maskQuotedData } from '../../../src/history/output-masking.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
@@ -52,6 +66,7 @@ export function createRulesChecker(name: string, rules: readonly UserRule[], exp
     needs: { operations: 'a successful operation' },
     evidence: `the run exercises each rule. To waive that, list {${name}: {optional: true}} under "checks"`,
     check: (history) => checkRules(history, rules, exported),
+    // Returns the completions of the final reads that some `eventually` rule examines.
     findReadRows(history) {
       const { end } = clientOperationsOf(history);
       const recorded = readRecordedOperations(history);
@@ -61,6 +76,7 @@ export function createRulesChecker(name: string, rules: readonly UserRule[], exp
       });
       return new Set(rows);
     },
+    // Whether some rule asserts on the results of these refused operations. It is replayed with altered results to find out.
     assertsOnRefusals(history, operations, status) {
       const recorded = readRecordedOperations(history);
       const byRealm = new Map<unknown, CheckedRun>();
@@ -75,6 +91,7 @@ export function createRulesChecker(name: string, rules: readonly UserRule[], exp
         );
       });
     },
+    // The harness repeats its final reads until this returns true, or its time is up.
     acceptsFinalReads(round, operations) {
       const attempts = listLastAttempts(round);
       const reads = attempts.filter(({ kind }) => kind === 'ok');
@@ -84,7 +101,8 @@ export function createRulesChecker(name: string, rules: readonly UserRule[], exp
         const input = { subjects: convert(reads), others: convert(operations), pending: [] };
         // Waiting would not fix a broken rule.
         if (callRule(rule, input)?.kind !== 'violated') return true;
-        if (callRule(rule, input) === undefined) statefulRules.add(rule.run);
+        const holdsOnSecondCall = callRule(rule, input) === undefined;
+        if (holdsOnSecondCall) statefulRules.add(rule.run);
         return false;
       });
     },
@@ -97,44 +115,83 @@ const MAX_REPLAYED_REFUSALS = 20;
 /** What became of one rule in one history. */
 type RuleResult = 'held' | 'idle' | { unchecked: WhyUnchecked } | { violation: Diagnosis };
 
+/** The rules that did not throw. */
+interface SilentRules {
+  /** Those that had nothing to examine, each with a name that it looked for in vain, if there is one. */
+  idle: Map<UserRule, AbsentName | undefined>;
+  held: Map<UserRule, RuleStrength>;
+}
+
 function checkRules(history: History, rules: readonly UserRule[], exported: object): Findings {
   const findings = createFindings(history);
   const recorded = readRecordedOperations(history);
   const { isHarness } = clientOperationsOf(history);
   const succeeded = recorded.filter(({ kind }, i) => kind === 'ok' && !isHarness(i)).length;
   const byRealm = new Map<unknown, CheckedRun>();
-  const idle = new Map<UserRule, AbsentName | undefined>();
-  const held = new Map<UserRule, RuleStrength>();
+  const silent: SilentRules = { idle: new Map(), held: new Map() };
   // An `eventually` rule may read what an `always` rule has collected.
-  for (const rule of rules.toSorted((a, b) => Number(b.section === 'always') - Number(a.section === 'always'))) {
+  const alwaysFirst = rules.toSorted((a, b) => Number(b.section === 'always') - Number(a.section === 'always'));
+  for (const rule of alwaysFirst) {
     const run = byRealm.getOrInsertComputed(rule.realm.Object, () => readRun(history, recorded, rule.realm));
     const result = rule.section === 'always' ? checkAlways(rule, run) : checkEventually(rule, run);
-    if (typeof result === 'string') {
-      const { samples, holds } = prepareReplay(rule, run);
-      const absentFields = findAbsentFields(rule, samples, run.operations, holds);
-      const absent = [...absentFields, ...findAbsentValues(rule, run.operations, holds)];
-      for (const name of absent) findings.warn(describeAbsentName(rule, name));
-      const misspelled = absent.find(({ isMisspelled }) => isMisspelled);
-      const strength = result === 'held' ? rateRule(rule, holds, samples, absentFields.length > 0) : result;
-      if (strength === 'idle') idle.set(rule, misspelled ?? absent[0]);
-      else if (misspelled && findGeneratingAuthor(history.header) === undefined)
-        findings.unjudged(rule.id, 'broken-checker', describeAbsentName(rule, misspelled));
-      // Another run of the search or the suite may show an optional field.
-      else if (misspelled && strength !== 'cannot-fail') held.set(rule, 'unreached');
-      else if (strength !== 'cannot-fail') held.set(rule, strength);
-      else findings.unjudged(rule.id, 'broken-checker', `the rule "${rule.name}" ${CANNOT_FAIL}`);
-    } else if ('violation' in result) findings.violation(rule.id, ...result.violation);
+    if (typeof result === 'string') rateSilentRule(findings, silent, rule, run, result);
+    else if ('violation' in result) findings.violation(rule.id, ...result.violation);
     else {
       const [reason, why, code] = result.unchecked;
       findings.unjudged(rule.id, reason, `the rule "${rule.name}" ${why}`, code);
     }
   }
+  reportIdleRules(findings, silent, recorded);
+  for (const name of listUnusedExports(exported, rules))
+    findings.unjudged(
+      rules[0].id,
+      'broken-checker',
+      `the exported function "${name}" asserts, but did not run. If it is a rule, put it under "always" or "eventually". If it is a helper, move it to a file without rules`,
+    );
+  const testedRules = listTestedRules(findings, silent.held);
+  const found = findings.done({ operations: succeeded, rules: silent.held.size });
+  return { ...found, facts: { ...found.facts, testedRules } };
+}
+
+/** Adds a rule that did not throw to `idle` or `held`, or reports it as broken. */
+function rateSilentRule(
+  findings: FindingsBuilder,
+  { idle, held }: SilentRules,
+  rule: UserRule,
+  run: CheckedRun,
+  result: 'held' | 'idle',
+): void {
+  // 1. Warn of the fields and strings that the rule expects, and that no operation has.
+  const { samples, holds } = prepareReplay(rule, run);
+  const absentFields = findAbsentFields(rule, samples, run.operations, holds);
+  const absent = [...absentFields, ...findAbsentValues(rule, run.operations, holds)];
+  for (const name of absent) findings.warn(describeAbsentName(rule, name));
+  const misspelled = absent.find(({ isMisspelled }) => isMisspelled);
+  if (result === 'idle') return void idle.set(rule, misspelled ?? absent[0]);
+
+  // 2. Find out whether it reached an assertion, or could have.
+  const strength = rateRule(rule, holds, samples, absentFields.length > 0);
+  // A generated scenario is one of many, and another may show an optional field that seems misspelled here.
+  if (misspelled && findGeneratingAuthor(run.history.header) === undefined)
+    findings.unjudged(rule.id, 'broken-checker', describeAbsentName(rule, misspelled));
+  else if (strength === 'cannot-fail')
+    findings.unjudged(rule.id, 'broken-checker', `the rule "${rule.name}" ${CANNOT_FAIL}`);
+  else held.set(rule, misspelled ? 'unreached' : strength);
+}
+
+function reportIdleRules(
+  findings: FindingsBuilder,
+  { idle, held }: SilentRules,
+  recorded: readonly RecordedOperation[],
+) {
+  const { history } = findings;
   const types = [...new Set(recorded.flatMap(({ name, kind }) => (kind === 'ok' ? name : [])))].sort();
   const available = types.length === 0 ? 'No operation succeeded' : `The successful operations are ${types.join(', ')}`;
   for (const [rule, absent] of idle) {
     const { id, name } = rule;
     const why = `the rule "${name}" had nothing to examine`;
-    // After a fix, an operation that the rule examined may rightly fail. Otherwise the rule must have been changed.
+    // The rule once failed on this scenario. After a fix, the operation that it examined may rightly fail. But if all operations
+    // succeeded, the rule itself must have been changed.
     if (isKeptFor(history, id) && recorded.every(({ kind }) => kind === 'ok'))
       findings.unjudged(id, 'broken-checker', `${why}, although this failure was kept for it. ${available}`);
     else if (held.size > 0 && isShrunk(history)) findings.warn(why);
@@ -142,15 +199,6 @@ function checkRules(history: History, rules: readonly UserRule[], exported: obje
     else
       findings.unjudged(id, 'vacuous', `${why}: it returned early, or its lists were empty. ${available}`, 'idle-rule');
   }
-  for (const name of listUnusedExports(exported, rules))
-    findings.unjudged(
-      rules[0].id,
-      'broken-checker',
-      `the exported function "${name}" asserts, but did not run. If it is a rule, put it under "always" or "eventually". If it is a helper, move it to a file without rules`,
-    );
-  const testedRules = listTestedRules(findings, held);
-  const found = findings.done({ operations: succeeded, rules: held.size });
-  return { ...found, facts: { ...found.facts, testedRules } };
 }
 
 function describeAbsentName({ name }: UserRule, { use, similar }: AbsentName): string {
@@ -170,9 +218,10 @@ function listTestedRules({ history, warn }: FindingsBuilder, held: ReadonlyMap<U
   const isAnyTested = [...held.values()].some(isEnough);
   const tested: Record<string, boolean> = {};
   for (const [{ id, name }, strength] of held) {
-    const isExcused = isShrunk(history) || (isAnyTested && isAimed);
-    if (isEnough(strength) || !isExcused) tested[id] = isEnough(strength);
-    // Otherwise the open obligation says so.
+    const mayStayUntested = isShrunk(history) || (isAnyTested && isAimed);
+    if (isEnough(strength)) tested[id] = true;
+    else if (!mayStayUntested) tested[id] = false;
+    // The report lists a rule with `false` as untested, so it needs no warning.
     if (strength !== 'tested' && tested[id] !== false) warn(`the rule "${name}" never reached an assertion`);
   }
   return tested;
@@ -183,6 +232,7 @@ function isShrunk({ header }: History): boolean {
   return findGeneratingAuthor(header) !== undefined && !('workload' in Object(header.scenario));
 }
 
+/** Returns some of the rule's inputs, and a function that repeats its check with a variant of the rule or of the operations. */
 function prepareReplay(rule: UserRule, run: CheckedRun) {
   const final = rule.section === 'eventually' ? finalInputOf(run) : undefined;
   const holds: RuleReplay = (variant, view = (operation) => operation) =>
@@ -192,12 +242,17 @@ function prepareReplay(rule: UserRule, run: CheckedRun) {
   return { holds, samples: final ? [final] : sampleInputs(run.timeline) };
 }
 
+/** Whether the scenario was saved as a regression test, after this rule had failed on it. */
 function isKeptFor({ header: { scenario } }: History, rule: string): boolean {
   return String(Object(Object(scenario).kept).rule).endsWith(`/${rule}`);
 }
 
 type CheckedRun = ReturnType<typeof readRun>;
 
+/**
+ * Converts the operations for the rules of one JavaScript realm, whose prototypes they must have. The timeline has them in the order
+ * of completion, each with those that were pending at that moment.
+ */
 function readRun(history: History, recorded: readonly RecordedOperation[], realm: Realm) {
   const { invoke, end, byEnd } = clientOperationsOf(history);
   const operations = recorded.map((one) => toRuleOperation(one, realm));
@@ -223,11 +278,14 @@ function checkAlways(rule: UserRule, run: CheckedRun): RuleResult {
   const { timeline } = run;
   const first = findFirstFailure(rule, timeline);
   const examined = first === undefined ? findExaminedOperation(rule, timeline) : -1;
-  const isRepeatable =
-    first === undefined
-      ? examined < 0 || callRule(rule, inputAt(timeline, examined))?.kind !== 'violated'
-      : first.failure.kind !== 'violated' || findFirstFailure(rule, timeline)?.index === first.index;
-  if (!isRepeatable) statefulRules.add(rule.run);
+  // Repeat the call that decides the result, to notice a rule that keeps state.
+  if (first === undefined) {
+    const failsOnSecondCall = examined >= 0 && callRule(rule, inputAt(timeline, examined))?.kind === 'violated';
+    if (failsOnSecondCall) statefulRules.add(rule.run);
+  } else if (first.failure.kind === 'violated') {
+    const failsAtSameOperation = findFirstFailure(rule, timeline)?.index === first.index;
+    if (!failsAtSameOperation) statefulRules.add(rule.run);
+  }
   if (statefulRules.has(rule.run)) return { unchecked: ['broken-checker', `${KEEPS_STATE}: use "earlier" instead`] };
   if (first === undefined) return examined < 0 ? 'idle' : 'held';
   return explainFailure(rule, run, inputAt(timeline, first.index), first.failure);
@@ -245,6 +303,7 @@ function finalInputOf({ history, recorded, operations, order }: CheckedRun): Rul
 
 function checkEventually(rule: UserRule, run: CheckedRun): RuleResult {
   const { history, recorded } = run;
+  // Each is a reason. A `gap` in the final reads prevents the check, a `broken` read prevents a pass, and a `doubt` a violation.
   const { gap, doubt, broken } = readFinalRound(history, recorded);
   if (gap !== undefined) return { unchecked: [gap[0], `was not checked, because ${gap[1]}`, gap[2]] };
   const input = finalInputOf(run);

@@ -1,5 +1,6 @@
 /**
- * The edge scenarios with crashes, for the systems that tolerate those.
+ * The edge scenarios with crashes, for the systems that tolerate those. An edge is a generated scenario for one corner case. Its
+ * script is its list of steps, and the contacts are the nodes to which it sends requests.
  *
  * Both kinds rest on one idea: what a client has seen must survive a restart. So they write, restart all nodes, and read before they
  * write again, because a new update could hide a loss. `withAndWithoutRestarts` appends such restarts to the script of another edge.
@@ -87,16 +88,19 @@ const RECOVERY_CALLS: readonly DiskCall[] = ['truncate', 'write', 'rename'];
 const UPDATES_PER_ROUND = 2;
 const INITIAL_BALANCE = 100;
 
-/** Returns the edge with the rounds of the example above. No step expects a result, so only the checks judge it. */
+/** Returns the edge with the rounds of the example above. */
 export function interruptRecovery(given: EdgeBasis): Edge[] {
   const { crashes, powerLoss = true } = given.system.spec.tolerates;
   if (!crashes || !powerLoss) return [];
+  // `isExact` says that the specification fixes each reply, and makes the steps expect it. An interrupted update may or may not
+  // survive, so here no step expects a result, and only the checks judge the run.
   const basis = { ...given, isExact: false };
   const script = createScript(basis, INITIAL_BALANCE);
   const requests = createRoundRequests(basis, script);
   for (const round of INTERRUPTED_WRITES.keys()) addRecoveryRound(basis, script, requests, round);
-  // A bank has written scenarios for this.
-  if (!given.isExact) addLateWrites(basis, script);
+  // The systems with such a specification are the built-in banks, whose own scenario files cover late writes.
+  const hasScenariosForLateWrites = given.isExact;
+  if (!hasScenariosForLateWrites) addLateWrites(basis, script);
   callMixAtEachContact(basis, script);
   return [
     {

@@ -1,8 +1,21 @@
+/**
+ * Converts the clients' operations into tasks for the bank's linearizability search. A task is a transfer or a read, with the events
+ * between which it may have taken effect:
+ *
+ *     operation   completion              task
+ *     transfer    ok, "applied"           an applied transfer, with an `end`
+ *     transfer    ok, "refused"           a refused transfer, with an `end`
+ *     transfer    a timeout, or none      an applied transfer without an `end`, so it need not have taken effect
+ *     read        ok, with balances       a read, with an `end`
+ *     read        a timeout, or none      no task, because it shows nothing
+ *     either      fail                    no task, because it had no effect
+ */
+
 import type { History } from '../../../../src/history/history.js';
 import { type ExactNumber, isExactNumber } from '../../../../src/support/exact-numbers.js';
 import { parseExplicitTransfer } from '../../../evidence/bank/updates.js';
 import { type ClientOperations, clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../../../evidence/calls/operations.js';
-import type { BankOp, BankTask } from './model.js';
+import type { BankOp, BankTask, TransferOp } from './model.js';
 
 /** Returns one reason for each result that could not be parsed from the output of the program under test. */
 export function findUnparsedResults(history: History): string[] {
@@ -24,24 +37,48 @@ export function collectBankTasks(history: History): FlushedTask[] {
   const { accounts, host, spec } = history.header;
   const operations = clientOperationsOf(history);
   // Imported logs do not list their accounts.
-  const known = Object.keys(accounts).length === 0 ? undefined : accounts;
-  const latest = host === 'import' ? undefined : (spec.recency?.latest ?? []);
+  const knownAccounts = Object.keys(accounts).length === 0 ? undefined : accounts;
+  const isImported = host === 'import';
+  const linearizableActions = spec.recency?.latest ?? [];
   const tasks: FlushedTask[] = [];
   let flushes = 0;
   for (let operation = 0; operation < operations.count; operation++) {
     const action = String(operations.args(operation).do);
     if (action === 'flush') flushes++;
-    const op = opOf(operations, operation, known);
-    const isLinearizableOp =
-      latest === undefined || (op?.is === 'transfer' && op.result === 'applied') || latest.includes(action);
-    if (op === undefined || !isLinearizableOp) continue;
-    const last = operations.end[operation];
-    const end = operations.ending[operation] === ENDED_OK ? { end: last } : last >= 0 && { timeout: last };
-    const line = host === 'import' ? (operations.args(operation).line ?? operations.result(operation).line) : undefined;
-    const printed = typeof line === 'number' && { line };
-    tasks.push({ operation, op, invoke: operations.invoke[operation], ...end, ...printed, flushes });
+    const op = opOf(operations, operation, knownAccounts);
+    if (op === undefined) continue;
+    const isAppliedTransfer = op.is === 'transfer' && op.result === 'applied';
+    const mustBeLinearizable = isImported || isAppliedTransfer || linearizableActions.includes(action);
+    if (!mustBeLinearizable) continue;
+    tasks.push({
+      operation,
+      op,
+      invoke: operations.invoke[operation],
+      ...completionOf(operations, operation),
+      ...(isImported && sourceLineOf(operations, operation)),
+      flushes,
+    });
   }
   return tasks;
+}
+
+function completionOf({ end, ending }: ClientOperations, operation: number): { end?: number; timeout?: number } {
+  const row = end[operation];
+  if (ending[operation] === ENDED_OK) return { end: row };
+  return row >= 0 ? { timeout: row } : {};
+}
+
+/** Returns the line of the imported text that shows the operation, if it is known. */
+function sourceLineOf(operations: ClientOperations, operation: number): { line?: number } {
+  const line = operations.args(operation).line ?? operations.result(operation).line;
+  return typeof line === 'number' ? { line } : {};
+}
+
+/** Returns `unknown` if a reply does not say whether the transfer was applied. The search then decides that by the balances. */
+function readTransferResult(response: Record<string, unknown>): TransferOp['result'] {
+  // A reply with the field `from` counts as an acknowledgment too.
+  if (response.result === 'applied' || response.from !== undefined) return 'applied';
+  return response.result === 'refused' ? 'refused' : 'unknown';
 }
 
 /** Converts a client operation. Returns undefined if it is irrelevant to the bank model. */
@@ -54,17 +91,18 @@ function opOf(operations: ClientOperations, operation: number, accounts: object 
   const legs = parseExplicitTransfer(args);
   if (legs !== undefined) {
     if (!legs.every(({ account }) => isAccount(account))) return undefined;
-    const isApplied =
-      ending !== ENDED_OK || response.result === 'applied' || response.from !== undefined || accounts === undefined;
-    const result = isApplied ? 'applied' : response.result === 'refused' ? 'refused' : 'unknown';
+    // Without a reply, the only effect to consider is that of an applied transfer. In a log without accounts, `ok` means applied.
+    const isResultInReply = ending === ENDED_OK && accounts !== undefined;
     return {
       is: 'transfer',
       legs,
-      result,
+      result: isResultInReply ? readTransferResult(response) : 'applied',
+      // A conflict may have aborted it, even if its accounts covered it.
       ...(response.mayFail === true && { mayFail: true }),
     };
   }
   if (ending !== ENDED_OK) return undefined;
+  // A read returns either several balances, or that of one account.
   const balances = Object.entries(
     response.balances ?? { [String(response.account ?? args.account)]: response.balance },
   );

@@ -47,22 +47,25 @@ export interface Round extends TrialMode {
   traces: Map<string, LoneTrace[]>;
   /** For how many ns a serial run has been watched for late changes after it had settled, by `keyOfSerialRun`. */
   watchedFor: Map<string, number>;
-  /** The second requests of its early runs. */
+  /**
+   * In an early run, the second request is sent while the background job of the first is held, as when `cancel` precedes the job of
+   * `order`. These are the second requests of such runs. See early-runs.ts.
+   */
   earlyRequests: SerialRequest[];
-  /** The outlines of its pairs so far. See redundant-races.ts. */
+  /** One key for each pair that was raced. Pairs that differ only in their values share a key, and are raced once. */
   racedOutlines: Set<string>;
-  /** The IDs of the requests that have been run with delays. */
+  /** The IDs of the requests that have been run with delays, which shows whether a stored number is a duration. */
   slowedRequests: Set<number>;
-  /** The IDs of the requests whose numbers have been tested for being ID counters. */
+  /** The IDs of the requests for which it has been tested whether the numbers that they store come from an ID counter. */
   searchedForCounters: Set<number>;
-  /** The columns that need two fresh starts, if this is a dry run, which makes none. */
+  /** The columns that may be ignored as noise only after a test with two fresh starts of the members. A dry run just lists them. */
   postponedColumns: Set<string>;
   /**
    * Whether a serial run that times out is repeated, because in real time that may be chance. It becomes false at the first test, which
    * may leave the service stuck, and when a timeout has been recorded despite the repetitions.
    */
   repeatsTimeouts: boolean;
-  /** The tests that were given up, because further serial runs have lacked their step too. */
+  /** The tests that were given up, because the step at which they should intervene no longer occurs in the serial runs. */
   withdrawn: TrialTest[];
   /** The index of the latest observation in the history. */
   lastEvent: number;
@@ -157,9 +160,10 @@ export function* observeTrial(
   const observed = yield* readTrialState(round, trial, stage);
   const observation: TrialEvent = { ...observed, requests: markRefusalsInBody(round, trial.requests), test };
   if (test !== undefined) {
-    // The references define which redirects are usual, so only a test can have another.
+    // A redirect that no reference has may be a refusal, such as one to an error page. Only a test can have such a redirect.
     observation.requests = markRedirectRefusals(round, { ...observed, requests: observation.requests });
   } else if (observation.requests.length === 1) {
+    // Only a request that ran alone shows which columns it writes itself.
     const givenColumns = findGivenColumns(round.runner.ports.context.results!.given, observed.changes);
     if (givenColumns.length > 0) observation.givenColumns = givenColumns;
   }
@@ -180,6 +184,8 @@ export function* readTrialState(
     changes,
     clock: [trial.clock![0], runner.readClock()],
   };
+  // A tally is a stored number that a member counts up in memory. How far each run advances it can show a lost update, so it is
+  // noted once for each run, at the first read.
   const isFurtherRead = stage === 'late' || stage === 'resent';
   if (!isFurtherRead) followTallies(runner.crossTrial, serial, observation);
   return observation;
