@@ -73,6 +73,7 @@ const DEFAULT_OPERATIONS = 100;
 /** Returns a line of YAML for each key that the scenario lacks. If it has them all, the run was too short. */
 function listMissingLines({ header }: History, { nodes = 1, ...sections }: MissedHazard['settings']): string[] {
   const scenario: Record<string, Fields | undefined> = Object(header.scenario);
+  // Fill in the values that the run had although the scenario omits them, so that they do not count as missing.
   const workload: Fields = {
     think: scenario.workload?.rate === undefined ? '0ms' : undefined,
     clients: scenario.workload && header.clients.length,

@@ -1,7 +1,14 @@
 import { ruleOfFinding } from './finding-id.js';
 import type { Verdict, Violation } from './verdict.js';
 
-/** Every report lists causes before their consequences, and the first rule in this order is the one to shrink. */
+/**
+ * Every report lists causes before their consequences, and the first rule in this order is the one to shrink. Violations start in
+ * the order of their checks, and three passes change that:
+ *
+ *     withBankCausesFirst   among the violations that one wrong read of a bank causes, the most specific comes first
+ *     RANKS                 a stable sort by the kind of rule, from a node's own invariant to a timeout
+ *     withEarliestFirst     if the first has the rank `other`, the earliest violation goes before it if it may be its cause
+ */
 
 /** A node died, or misreported the order of its events. */
 const ROOT_CAUSE_RULES = ['protocol/died', 'protocol/sequence-gap', 'protocol/impossible-seen'];
@@ -99,6 +106,7 @@ function isStaleRead({ name }: { name: string }): boolean {
   return name.startsWith('read-your-writes/') || name.startsWith('monotonic-reads/');
 }
 
+/** Returns the index of the rule among the causes and effects of a wrong read of a bank, or -1 if it is neither. */
 function bankPlaceOf({ name }: { name: string }): number {
   return [...BANK_CAUSES, ...BANK_EFFECTS].findIndex((start) => name.startsWith(start));
 }

@@ -1,3 +1,17 @@
+/**
+ * Decides whether a node that fails requests at the end of a run is broken, or has a reason: a fault, its role, or the data.
+ * Failures that the scenario expects never count, and `listUnexplained` drops those that a fault explains. The first case that
+ * applies decides:
+ *
+ *     1. The node has answered nothing since the last fault, or stays silent after a timeout.
+ *     2. Many requests failed after its last answer, and either one is a real failure or another node served such requests.
+ *     3. Its last requests of one kind all timed out.
+ *     4. It serves other kinds of request, but keeps failing one kind.
+ *
+ * For example, a node that still serves reads but throws on every write falls under 4. `interpretReply` tells an answer from a
+ * failure and from a refusal, which a healthy follower may give too. Operations are indexes, in the order of invocation.
+ */
+
 import { ERROR_CODES, isFinalAnswerCode, isUnavailableCode } from '../../../src/history/error-codes.js';
 import { findFaultKind, isFaultGenerator } from '../../../src/history/fault-kinds.js';
 import type { History } from '../../../src/history/history.js';
@@ -26,7 +40,7 @@ export function findLastingFailures(
 ): number[] {
   const { invoke, name, args, isHarness } = clientOperationsOf(history);
   const own = requestsByNodeOf(history).get(node) ?? [];
-  const hasAnswered = invoke[lastAnswer] > faultImpactOf(history).lastEnd;
+  const hasAnsweredSinceFaults = invoke[lastAnswer] > faultImpactOf(history).lastEnd;
   const classes = operationClassesOf(history);
   const isAcknowledged = (i: number) => classes[i].class === 'acknowledged';
   const failed = listUnexplained(
@@ -37,17 +51,17 @@ export function findLastingFailures(
   );
   let served: Set<unknown> | undefined;
   // A node that has served a request cannot stop understanding it.
-  const hasForgotten = (i: number) =>
+  const rejectsOnceServedRequest = (i: number) =>
     classes[i].code === ERROR_CODES.malformedRequest.code &&
     (served ??= new Set(own.filter(isAcknowledged).map((j) => canonicalJson(args(j))))).has(canonicalJson(args(i)));
-  const isFailure = (i: number) => interpretReply(history, i) === 'failure' || hasForgotten(i);
+  const isFailure = (i: number) => interpretReply(history, i) === 'failure' || rejectsOnceServedRequest(i);
   // Among equal nodes, no role explains that one never serves what the others do. A node's own error 11 may be a read replica's.
-  const isOdd = (i: number) =>
+  const isUnexcused = (i: number) =>
     interpretReply(history, i) !== 'answer' &&
     (traitsOf(history.header.spec).hasAdapterErrors || !isUnavailableCode(classes[i].code));
-  const isOddOne = (sent: readonly number[]) =>
-    sent.every(isOdd) && !mayHaveOneLeader(history) && isServedElsewhere(history, sent);
-  if (!hasAnswered || staysSilent(history, own, failed)) return failed;
+  const isAloneInFailing = (sent: readonly number[]) =>
+    sent.every(isUnexcused) && !mayHaveOneLeader(history) && isServedElsewhere(history, sent);
+  if (!hasAnsweredSinceFaults || staysSilent(history, own, failed)) return failed;
   // An error that every node gives may be a normal answer, such as "sold out".
   const isMany = failed.length >= (failed.some(isHarness) ? MIN_RECOVERY_ATTEMPTS : MIN_ATTEMPTS);
   if (isMany && (failed.some(isFailure) || isServedElsewhere(history, failed))) return failed;
@@ -60,7 +74,9 @@ export function findLastingFailures(
       history,
       node,
       isExpected,
-      sent.length >= MIN_ATTEMPTS && isOddOne(sent) ? sent : sent.slice(sent.findLastIndex((i) => !isFailure(i)) + 1),
+      sent.length >= MIN_ATTEMPTS && isAloneInFailing(sent)
+        ? sent
+        : sent.slice(sent.findLastIndex((i) => !isFailure(i)) + 1),
     ),
   );
   return (
@@ -138,21 +154,21 @@ function listUnexplained(
     (i) => !isExpected(i) && !(isHarness(i) && isFinalAnswerCode(operationClassesOf(history)[i].code)),
   );
   if (unexpected.length === 0) return [];
-  const aimed = faultInstancesOf(history).filter(
+  const targetingFaults = faultInstancesOf(history).filter(
     ({ kind, options, entry }) =>
       !isFaultGenerator(kind) && (findFaultKind(kind)?.cutsOffPeers || namesNode([options, entry.only], node)),
   );
   const isDisturbed = (i: number) => faultLookupOf(history)(invoke[i], end[i]);
-  const unaimed = unexpected.filter(
-    (i) => !isDisturbed(i) || aimed.every((fault) => end[i] < fault.begin || fault.end < invoke[i]),
+  const untargeted = unexpected.filter(
+    (i) => !isDisturbed(i) || targetingFaults.every((fault) => end[i] < fault.begin || fault.end < invoke[i]),
   );
   const isOtherServing = [...requestsByNodeOf(history)].some(
-    ([other, sent]) => other !== node && sent.some((i) => i > unaimed[0] && wasServed(history, i) && isDisturbed(i)),
+    ([other, sent]) => other !== node && sent.some((i) => i > untargeted[0] && wasServed(history, i) && isDisturbed(i)),
   );
   const hasNeverAnswered = failures.length === requestsByNodeOf(history).get(node)!.length;
-  return isOtherServing && (hasNeverAnswered || unaimed.length >= MIN_RECOVERY_ATTEMPTS)
-    ? unaimed
-    : unaimed.filter((i) => !isDisturbed(i));
+  return isOtherServing && (hasNeverAnswered || untargeted.length >= MIN_RECOVERY_ATTEMPTS)
+    ? untargeted
+    : untargeted.filter((i) => !isDisturbed(i));
 }
 
 /** Each kind of fault has its own keys for its targets. */

@@ -31,6 +31,7 @@ export function findRecurringLosses(history: History, isExpected: (operation: nu
     const served = sent.filter((i) => ending[i] === ENDED_OK && !isHarness(i));
     // Each fault may cause an election of its own.
     for (const losses of Map.groupBy(lost, (i) => firstAbove(faultBegins, invoke[i])).values()) {
+      // An occasion has the losses between two requests that the node served.
       const occasions = [...Map.groupBy(losses, (i) => firstAbove(served, i))];
       // Before its first result, a node may still be starting.
       const firsts = occasions.flatMap(([servedBefore, [first]]) => (servedBefore > 0 ? first : []));

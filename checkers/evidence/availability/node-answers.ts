@@ -18,6 +18,14 @@ import { MIN_ATTEMPTS, MIN_PATIENCE_SHARE, MIN_RECOVERY_ATTEMPTS, MIN_SIMILAR_FO
 /**
  * A follower and a broken server may both refuse every request, with any error text. The other nodes distinguish them: a follower
  * leaves the work to one leader, and has never done the same work beside it.
+ *
+ * `interpretReply` gives each operation a meaning. An answer shows that the node works, and a failure that it does not. A refusal
+ * counts as an answer only if the system may have one leader. A node has lapsed if its peers show that it should still do the work:
+ *
+ *     n1 serves puts, n2 and n3 refuse them all                  n2 and n3 may be followers
+ *     n1 and n2 serve puts, and then only n2 keeps refusing      n2 has lapsed, unless a fault or a known leader explains that
+ *
+ * A request is calm if no fault overlaps it. Two requests are beside each other if no fault lies between them.
  */
 
 /** The completed operations of each node. */

@@ -1,3 +1,14 @@
+/**
+ * Finds what had not recovered by the end of a run. Each operation gets an outcome, from NO_REPLY up to SERVED, and operations are
+ * grouped into kinds by their name and by whether they update. An outage is a tail of one kind that stays below some outcome:
+ *
+ *     a silence   one node gives no reply at all to that kind
+ *     a refusal   no node serves that kind, although it worked before, or should have once the faults ended
+ *
+ * Only attempts that began after the last fault count. The caller decides from `outlastsPatience` and `mayBeDeclined` what that
+ * proves.
+ */
+
 import { isFinalAnswerCode, isOwnErrorCode, isUnavailableCode } from '../../../src/history/error-codes.js';
 import type { SystemSpec } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
@@ -84,9 +95,14 @@ export const lastingOutagesOf = oncePerHistory((history: History): LastingOutage
     .flatMap((operations) => findOutage(operations, SERVED))
     .map((outage) => {
       if (isUnconditional(spec, outage.name)) return outage;
+      // Errors may change during recovery, so only the later half counts. If no update of any kind works any more, only an error
+      // of the system's own can mean that it declines them.
       const later = outage.attempts.slice(outage.attempts.length >> 1);
-      const isOnlyKind = isUpdateIn(spec, args(later[0])) && lastUpdate < later[0];
-      return { ...outage, mayBeDeclined: later.some((i) => outcomes[i] >= (isOnlyKind ? OWN_ERROR : OTHER_ERROR)) };
+      const haveAllUpdatesStopped = isUpdateIn(spec, args(later[0])) && lastUpdate < later[0];
+      return {
+        ...outage,
+        mayBeDeclined: later.some((i) => outcomes[i] >= (haveAllUpdatesStopped ? OWN_ERROR : OTHER_ERROR)),
+      };
     });
   return [...silences, ...refusals];
 });

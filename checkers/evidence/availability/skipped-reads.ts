@@ -16,6 +16,15 @@ import { MIN_REPEATS_AT_KEY } from './thresholds.js';
  * Linearizability skips a read that is declined. That is right for overload, but hides lost data if the reply means "there is no
  * value". Overload hits updates too, or is gone when the key is read again. A missing value stays missing until the next write,
  * and gets the same reply as a key that was never written.
+ *
+ * A miss is a declined read of a key that must have had a value. These are the signs that its code means "no value":
+ *
+ *     - the code says so, as 404 does, or the reply gives no reason at all;
+ *     - reads of keys that were never written get that code, and no other reply;
+ *     - repeated reads of the key get it again, while other reads are served;
+ *     - the miss is the last operation on its key, and all misses with that code follow a crash.
+ *
+ * The last three do not apply if a write got the same code, because that suggests overload.
  */
 
 interface KeyRead {

@@ -1,3 +1,12 @@
+/**
+ * Reads the history of an open bank, which has no prescribed protocol, so that only its requests and replies are known. Each valid
+ * update and each successful read becomes a call. Times are event indexes, and a call's `stamps` are the position or the versions
+ * that its reply reports.
+ *
+ * The searches take exponential time in the number of transfers in doubt. So a transfer that timed out is resolved from the
+ * recorded messages where they allow it, and the attempts of one transaction ID are merged.
+ */
+
 import type { History } from '../../../src/history/history.js';
 import { ownFieldAt, ownNameAt } from '../../../src/history/meaning.js';
 import { addIfAbsent } from '../../../src/support/collections.js';

@@ -1,3 +1,12 @@
+/**
+ * A posting is a node's report that it has changed an account. A system may report that in four ways, which its spec names: as the
+ * debit or credit of money in transit, as an applied write, as a post of a transaction, or as a block of a hash chain. This file
+ * gives them all one form.
+ *
+ * These events are optional. So it also decides which nodes are `reporting`: only for those does a missing posting show that
+ * nothing changed. A member is an unmodified server, whose events come from what it prints or writes to a file.
+ */
+
 import type { LedgerBlock } from '../../../src/history/block-hash.js';
 import type { TransitSpec } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';

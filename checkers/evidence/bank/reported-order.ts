@@ -1,3 +1,15 @@
+/**
+ * A bank may stamp its replies with the value of a counter: a position in its log, or the version of an account. Each counter
+ * sorts the calls that have it into layers, which must follow each other. The write with a value precedes the observations of that
+ * value:
+ *
+ *     transfer at 1  <  two reads at 1  <  transfer at 2
+ *
+ * `sortByStamps` merges the layers of all counters with real time, as a topological sort. `urgent` is the unplaced call that
+ * completes first, so no call that began after it had ended may be placed yet. `replayCalls` then tests whether that order gives
+ * the results.
+ */
+
 import TinyQueue from 'tinyqueue';
 import { addExact, type ExactNumber } from '../../../src/support/exact-numbers.js';
 import type { Explanation } from '../../base/findings.js';

@@ -131,6 +131,7 @@ function* accessesOfObjects(log: ObjectLog): Accesses {
     const isFailedCas = operation[i] === OBJECT_OP['failed-cas'];
     const isRead = operation[i] === OBJECT_OP.read || operation[i] === OBJECT_OP.dequeue;
     const observes = end[i] >= 0 && (isRead || isCas || isFailedCas);
+    // A read or a cas saw a write if it found another value than the initial one. A failed cas did if it expected that one.
     if (observes && isInitial(value[i]) === isFailedCas) yield SAW_WRITE;
     const isWrite = !isRead && !isFailedCas;
     const resets = isWrite && isInitial(isCas ? newValue[i] : value[i]);

@@ -1,3 +1,15 @@
+/**
+ * Answers whether a fault can excuse what happened between two events. The system counts as disturbed at each event of a fault, at
+ * a crash or an exit, and throughout these periods:
+ *
+ *     - while a fault is active;
+ *     - after a delay or a reordering, until the last message that was sent during it has arrived;
+ *     - after a restart, until the node has replied to `init`.
+ *
+ * A fault that certainly affected nothing is harmless, and is ignored. Otherwise adding such a fault to a scenario would hide a
+ * bug.
+ */
+
 import { findFaultKind, isFaultGenerator } from '../../../src/history/fault-kinds.js';
 import type { History } from '../../../src/history/history.js';
 import { traitsOf } from '../../../src/history/traits.js';

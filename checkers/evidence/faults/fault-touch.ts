@@ -1,3 +1,15 @@
+/**
+ * A fault can fire and still test nothing, such as a partition during which no message crosses it. It has touched the system only
+ * if it affected something. What shows that depends on what the history records:
+ *
+ *     between nodes     each message, so a drop, a hold or a matching send during the fault
+ *     between members   only totals of their traffic for each period, or whether their host counted a hit (`hasMissed`)
+ *     on a disk         an event of the disk during the fault
+ *     on a process      nothing is needed, unless the nodes are only clients of an outside system
+ *
+ * A member is an unmodified server. `only` is the pattern with which a scenario limits a fault to some messages.
+ */
+
 import type { EventSourceName } from '../../../src/history/event.js';
 import { findFaultKind } from '../../../src/history/fault-kinds.js';
 import type { History } from '../../../src/history/history.js';

@@ -1,4 +1,8 @@
-/** Explains a fault that cannot affect simulated members, given who talked to whom during the whole run. */
+/**
+ * Explains a fault that cannot affect simulated members (unmodified servers), given who talked to whom during the whole run. It is
+ * futile if TCP hides it, or if it names a route that no traffic takes. If the members a and b talk only to a broker, a partition
+ * of a from b cuts nothing, and the advice is to cut a off from the broker. The broker is then called an intermediary.
+ */
 
 import { ADAPTER_NAME } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';

@@ -6,7 +6,14 @@ import { ownershipTimelineOf } from '../replicas/ownership.js';
 import { type EventOmission, sendsOfType, withoutEvent } from './implied-events.js';
 import { createInstanceMap, type PaxosInstance, parseBallot, parseInstances } from './paxos-fields.js';
 
-/** Finds the events of a consensus protocol that a node should have reported. See `missingEventsOf`. */
+/**
+ * Finds the events of a consensus protocol that a node should have reported (see `missingEventsOf`). Each function looks for an
+ * effect that only the unreported action explains, so that a gap in the reports is not taken for a bug in the protocol.
+ *
+ * An instance is one round of consensus. Those of the `ordered` phase are the slots of the log, which hold a transaction's entry.
+ * One of another phase holds the decision to commit or abort. A process that may have restored its state, from disk or from a
+ * peer, can change accounts without executing their slots, so no executions are expected of it.
+ */
 
 /** A node that skips a slot or reports none, but changes accounts for that slot's transaction, has executed it. */
 export function* findExecutions(history: History): Iterable<EventOmission> {

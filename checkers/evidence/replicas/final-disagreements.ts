@@ -1,3 +1,10 @@
+/**
+ * After the faults, the harness sends the same final read to each node, and may repeat that in rounds. Replicas should then return
+ * the same result, whatever it means. So this file compares the reads that are uninterpreted, which means that no selected check
+ * knows their operation. It compares those of a store too if `replica-agreement` is selected. Each read is paired with the first
+ * that sent the same request to a replica of its node.
+ */
+
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { inOwnWords, meaningOf } from '../../../src/history/meaning.js';

@@ -75,12 +75,13 @@ export const finalReadsOf = oncePerHistory((history) => {
     if (operations.ending[i] === ENDED_OK && isLinearizable) final.linearizable.push({ invoke: row, row: end });
     // A read that only confirms a dump may time out in a correct system.
     if (typeof node !== 'string' || (isLinearizable && dumps.size > 0)) continue;
-    const isSystemsOwn = !traitsOf(spec).hasStandardFinalRead || (requestType !== 'dump' && requestType !== 'outcome');
+    // Only the standard `dump` and `outcome` have results that this file can parse. Any other request is just listed.
+    const isCustomRead = !traitsOf(spec).hasStandardFinalRead || (requestType !== 'dump' && requestType !== 'outcome');
     if (isRepeated(history, i)) continue;
     final.operations.push(i);
     const before = dumps.get(node);
     const isNextPage = before !== undefined && before.rows.length > 0 && !before.isComplete;
-    if (!isSystemsOwn && requestType === 'dump' && !isNextPage)
+    if (!isCustomRead && requestType === 'dump' && !isNextPage)
       dumps.set(node, { node, rows: [], isComplete: false, isMalformed: false, accounts: new Map(), held: [] });
 
     // An error counts as a reply, because nodes need not support these requests.
@@ -88,7 +89,7 @@ export const finalReadsOf = oncePerHistory((history) => {
     if (operations.ending[i] !== ENDED_OK) {
       const why = end < 0 ? 'no reply' : history.why(end) || 'info';
       if (!hasReply(history, row, end)) final.unanswered.push({ row, node, requestType: String(requestType), why });
-    } else if (isSystemsOwn) continue;
+    } else if (isCustomRead) continue;
     else if (requestType === 'dump') addPage(dumps.get(node)!, operations.result(i), end);
     else {
       const { tx, outcome } = operations.result(i);

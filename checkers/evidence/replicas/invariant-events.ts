@@ -125,6 +125,8 @@ function findMisspelledKinds(history: History): Misspelling[] {
       ...(ofMembers.get(k) ?? []).map(({ member, life, body }) => ({ by: `${member} ${life}`, body: body! })),
     ].filter(({ body }) => INVARIANT_FIELDS[meant].every((field) => field in body) || findFlag(body) !== undefined);
     if (claims.length === 0) return [];
+    // Evaluate the events as the invariant that was meant. For `agree`, all reports of a key form one series, whose values must be
+    // equal. For `monotonic`, each process has its own series, which must not decrease.
     const latest = new Map<string, unknown>();
     const isFalse = claims.some(({ by, body }) => {
       const { ok = findFlag(body), key, value } = body;

@@ -1,3 +1,10 @@
+/**
+ * A read of a map returns one string, which must be traced to the writes that built it. Each written value of the key is a piece,
+ * and only the first piece may come from a `put`. After put "a", append "b" and append "c", a read of "abc" has the base "a" and
+ * the elements "b" and "c". If "bc" was appended too, it can be split in two ways and is ambiguous. A read of "ax" is unwritten,
+ * unless the key may have had an initial value.
+ */
+
 import { ACCESS, type StoreLog } from './log.js';
 import type { WriteIndex } from './write-index.js';
 

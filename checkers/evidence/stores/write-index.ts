@@ -1,3 +1,11 @@
+/**
+ * Tells a read which writes it may have returned: those of its version, by another operation, that were invoked before it ended. A
+ * version is a pair of a key and a value or element, and is called `one` here. `read`, `write` and `i` are accesses, of which an
+ * operation has one or more. A cell is what a write changes: its key, or for an element the number `keys + version`.
+ *
+ * `sortIntoBuckets` groups indexes by a number. Those with the number n are `members[first[n] .. first[n + 1])`.
+ */
+
 import { firstAboveIn, sortIntoBuckets } from './columns.js';
 import { ACCESS, FROM_START, type StoreLog } from './log.js';
 
