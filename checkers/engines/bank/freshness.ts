@@ -1,3 +1,16 @@
+/**
+ * Checks that each observation (a read or a refusal) is at least as new as the operations that completed before it in its scope,
+ * which is its session or the whole run. Three tests apply, from the cheapest on:
+ *
+ *     findStaleStamp      its stamp, which is a position or version in the reply, is lower than one that the scope had seen
+ *     findMissingAmount   some set of transfers gives its balance, but none that has the scope's acknowledged transfers
+ *     search.find         no state of the bank at or above the floor gives its balances
+ *
+ * The third test assumes that transfers take effect in one order, which respects real time. It numbers the states by their cut:
+ * cut k has the kth transfer to be invoked and no later one (prefixes.ts). The floor is the highest cut that an earlier operation
+ * of the scope had reached. If the bank does not claim one order, a failure of this test alone proves nothing.
+ */
+
 import { declaredLevelOf } from '../../../src/history/bank-consistency.js';
 import { HARNESS } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
@@ -63,10 +76,10 @@ export function checkBankFreshness(history: History, guarantee: FreshnessGuarant
   const readCuts = new Map<BankCall, number>();
   const reportUnmatched = createUnmatchedReporter(findings, guarantee);
   /** Without a floor from reads, the search for a prefix starts where the last one of the scope ended. */
-  const starts = new Map<number, number>();
+  const lastMatchedCuts = new Map<number, number>();
   let next = 0;
   let compared = 0;
-  let hasMoved = false;
+  let hasChangedNode = false;
   for (const call of observations) {
     for (; next < completed.length && completed[next].end < call.invoke; next++) {
       const earlier = completed[next];
@@ -81,7 +94,7 @@ export function checkBankFreshness(history: History, guarantee: FreshnessGuarant
       scopeOf(transfer) === scopeOf(call) &&
       transfer.end < call.invoke;
     if (past.latest !== undefined) compared++;
-    hasMoved ||= past.latest !== undefined && past.latest.node !== call.node;
+    hasChangedNode ||= past.latest !== undefined && past.latest.node !== call.node;
     const isConfirmed = areStampsConfirmed(history);
     const proof =
       findStaleStamp(past, call) ?? (isConfirmed ? undefined : findMissingAmount(history, past, call, isRequired));
@@ -92,16 +105,20 @@ export function checkBankFreshness(history: History, guarantee: FreshnessGuarant
     if (isConfirmed) continue;
     const { cut, latest } = floorOf(past, call);
     const floor: PrefixFloor = { cut, isRequired };
-    const match = search.find(call, floor, guarantee.after.includes('read') ? undefined : starts.get(scopeOf(call)));
+    const match = search.find(
+      call,
+      floor,
+      guarantee.after.includes('read') ? undefined : lastMatchedCuts.get(scopeOf(call)),
+    );
     if (match.is === 'none') {
       if (latest !== undefined) reportUnmatched(rule, call, latest, isRequired);
       continue;
     }
     if (match.is === 'undecided' && mayHaveOneOrder(history)) findings.unjudged(rule, 'budget', TOO_MANY_DOUBTS);
     readCuts.set(call, match.cut);
-    starts.set(scopeOf(call), match.cut);
+    lastMatchedCuts.set(scopeOf(call), match.cut);
   }
-  if (guarantee.scope === 'session' && !hasMoved && !hasStayingClients(history))
+  if (guarantee.scope === 'session' && !hasChangedNode && !hasStayingClients(history))
     findings.miss(describeMissedLag(history, false));
   return findings.done({ [guarantee.counter]: compared });
 }

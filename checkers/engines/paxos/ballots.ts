@@ -1,3 +1,14 @@
+/**
+ * Follows a ballot from its leader to its votes, and checks three rules on the way:
+ *
+ *     leader    a ballot has one leader, which has consumed promises from a quorum
+ *     value     all proposals and votes for one slot in one ballot have the same value
+ *     promise   an acceptor does not vote below the highest ballot that it has promised
+ *
+ * A tally holds the proposal and the votes for one slot (`instance`) in one ballot of one cluster (`group`). A message is consumed
+ * once the receiver's program has taken it, which may be later than its delivery.
+ */
+
 import { addIfAbsent, appendCompact } from '../../../src/support/collections.js';
 import { step } from '../../base/findings.js';
 import { formatIncarnation, nodeAt } from '../../evidence/events/incarnations.js';

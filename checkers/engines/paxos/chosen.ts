@@ -1,3 +1,15 @@
+/**
+ * Checks what nodes do with chosen values. A tally holds the votes for one slot (`instance`) in one ballot of one cluster
+ * (`group`), and its value is chosen once it has a quorum. The rules are:
+ *
+ *     unchosen    a node commits, passes on or executes only a chosen value, and acts as that value says
+ *     order       a node executes slots in ascending order, and only if every earlier slot is chosen
+ *     agreement   no ballot above one that chose a value has another value for the slot
+ *
+ * A leader votes for its own proposal without a message. If it reports no local event for that either, it is called silent. Its
+ * tallies may then lack a vote, so a rule whose verdict depends on that vote is left unchecked.
+ */
+
 import { addIfAbsent } from '../../../src/support/collections.js';
 import { type Diagnosis, nameCause, step } from '../../base/findings.js';
 import type { ViolationStep } from '../../base/verdict.js';
@@ -136,6 +148,7 @@ export function checkPaxosAgreement(state: PaxosState): void {
     if (all.length === 1) continue;
     const tallies = all.toSorted((a, b) => (isLowerBallot(a.ballot, b.ballot) ? -1 : 1));
     const first = tallies.findIndex(isChosen);
+    // A tally below the first chosen one may itself be chosen, by the unreported vote of a silent leader.
     for (const [index, tally] of tallies.slice(0, first < 0 ? undefined : first).entries()) {
       const isOverruled = tallies.slice(index + 1).some(({ value }) => valuesDiffer(value, tally.value));
       const silent = isOverruled ? state.findSilentVoter(tally.group, [tally]) : undefined;

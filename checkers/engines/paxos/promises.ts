@@ -1,3 +1,15 @@
+/**
+ * A new leader learns from promises which values may have been chosen, so each promise must report its acceptor's votes
+ * truthfully. The replay has a tally of the real votes for each slot (`instance`) and ballot. If n2 voted for x in ballot 1 and
+ * for y in ballot 2, and neither is chosen, its promise for ballot 3 can be wrong in three ways:
+ *
+ *     checkLatestVote     it reports x in ballot 1, which is not its latest vote
+ *     checkInventedVote   it reports a vote in a slot and ballot for which that value was never proposed
+ *     checkOmittedVotes   it reports nothing for the slot, although the candidate has asked for it
+ *
+ * A tally is disputed if its ballot proposed two values. It is then unknown what the votes were for, so no report contradicts it.
+ */
+
 import { addIfAbsent } from '../../../src/support/collections.js';
 import { step } from '../../base/findings.js';
 import { formatIncarnation } from '../../evidence/events/incarnations.js';
@@ -68,11 +80,12 @@ function checkLatestVote(
   const reported = reportedVotes.get(instance.key);
   if (latest === undefined || reported === undefined || latest.isDisputed) return true;
   const { ballot, value } = reported;
-  const isOther = ballot.key === latest.ballot.key && value.tx !== latest.value.tx;
+  const isOtherValueInLatestBallot = ballot.key === latest.ballot.key && value.tx !== latest.value.tx;
   const untilThen = tallies.filter(
     (tally) => tally.ballot.key === ballot.key || (isLowerBallot(tally.ballot, ballot) && tally.value.tx === value.tx),
   );
-  if (!isOther && (!isLowerBallot(ballot, latest.ballot) || mayBeChosen(state, group, untilThen))) return true;
+  if (!isOtherValueInLatestBallot && (!isLowerBallot(ballot, latest.ballot) || mayBeChosen(state, group, untilThen)))
+    return true;
   const vote = formatPaxosValue(latest.value);
   state.lazyViolation('promise', () => [
     `${node}'s promise to ${to} reported a vote for ${formatPaxosValue(value)} in ${state.formatSlot(group, instance)} under ${formatBallot(ballot)}, but its latest vote was for ${vote} under ${formatBallot(latest.ballot)}.`,

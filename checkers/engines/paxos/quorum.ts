@@ -1,3 +1,11 @@
+/**
+ * A node may treat a value as chosen only if a quorum has voted for it, and if it can know that. With three nodes, the leader n1
+ * may commit x after its own vote once it has consumed the vote of n2. It is not enough that n2 has sent that vote.
+ *
+ * A tally holds the votes for one slot in one ballot. A silent voter is a leader that does not report its own vote. If that vote
+ * would complete the quorum, the rule is left unchecked.
+ */
+
 import { addIfAbsent } from '../../../src/support/collections.js';
 import { step } from '../../base/findings.js';
 import { nodeAt } from '../../evidence/events/incarnations.js';

@@ -20,7 +20,7 @@ export type PaxosTrace = NonNullable<ReturnType<typeof paxosTraceOf>>;
 /**
  * Indexes each transaction's path through the Paxos logs of its clusters. Undefined if the system does not use Paxos.
  *
- * Many rules see only a symptom: a missing reply, a lagging replica, a stale balance. The modules in this folder use the
+ * Many rules see only a symptom: a missing reply, a lagging replica, a stale balance. The modules in diagnosis/ use the
  * trace to find the cause. They state only what the history shows and never affect a verdict. The trace is built lazily,
  * when the first violation is formatted.
  */

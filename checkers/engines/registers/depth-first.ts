@@ -1,3 +1,11 @@
+/**
+ * A quick attempt to linearize a register, before the exact search (the sweep). It places one call after another, and always works
+ * toward the unplaced call that completes first. An observer, such as a read, is placed as soon as the value suits it. Otherwise
+ * it tries the edges from the current value, such as a compare-and-set, then the blind writes, and last the indeterminate calls.
+ *
+ * Each placement costs credit, and only getting further than ever before earns some. So the attempt takes about linear time.
+ */
+
 import {
   acceptsValue,
   NEVER,

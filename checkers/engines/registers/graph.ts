@@ -1,3 +1,15 @@
+/**
+ * Represents the history of a register as a graph. Each value is a node, and each call has an effect of one of three kinds:
+ *
+ *     observer      read 1, failed cas     changes nothing; it finds one value, or avoids one
+ *     blind write   write 2                leads to 2 from any value
+ *     edge          cas 1 → 2              leads to 2 only from 1
+ *
+ * An append to a text may have several edges, and be a blind write as well (text-graph.ts). A call produces the value that it
+ * leads to, and consumes the one that it finds. A linearization is a walk through the graph that uses each completed call once,
+ * and respects real time. Some fields are working space for the sweep (sweep/sweep.ts), which searches for such a walk.
+ */
+
 /** The completion time of an indeterminate call, and any other time that never comes. */
 export const NEVER = Number.POSITIVE_INFINITY;
 export const NO_VALUE = -1;

@@ -1,3 +1,9 @@
+/**
+ * Prepares a register's graph (graph.ts) for the sweep, which passes over invocations and completions in time order. To drop
+ * hopeless orders early, the sweep must know what later calls need. So each value lists its producers, which can write it, and its
+ * consumers, which are the completed calls that must find it.
+ */
+
 import { NEVER, NO_VALUE, type RegisterCall, type ValueGraph } from './graph.js';
 
 export interface CallEvent {

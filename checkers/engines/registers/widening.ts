@@ -1,3 +1,15 @@
+/**
+ * A sweep passes over a register's events, and keeps at most `width` of the partial orders that are possible (sweep/sweep.ts). If
+ * it runs out of orders without having dropped any, the history has a violation. If it has dropped some, it is lossy, and may just
+ * have been too narrow. That place is an obstacle, and each failure raises its level:
+ *
+ *     level 1   go back to a checkpoint, and sweep again with twice the width, as at every later level
+ *     level 2   first try to refute a window, which is a stretch of the events around the obstacle (window.ts)
+ *     level 3   before that, try windows of a projection, which merges all values but one suspect (projection.ts)
+ *
+ * Once the sweep is past the obstacle, the level returns to 0. A starved call needs a value that an order can no longer provide.
+ */
+
 import { type RegisterCall, UNREAD_VALUE } from './graph.js';
 import type { RegisterWork } from './meter.js';
 import { projectOntoValue } from './projection.js';

@@ -1,3 +1,9 @@
+/**
+ * A link joins a read to the write that it returned. That write's operation is the link's source, and the read's operation is its
+ * reader. The links of operation i are `[first[i], first[i + 1])`. A negative source stands for the initial value (FROM_START), or
+ * for a read that several writes may explain (UNRESOLVED).
+ */
+
 import type { WorkLeft } from '../../base/search-budget.js';
 import { firstAboveIn, sortIntoBuckets } from '../../evidence/stores/columns.js';
 import type { StoreLinks } from '../../evidence/stores/links.js';

@@ -134,9 +134,10 @@ function checkAnalysis(analysis: StoreAnalysis, guarantee: ClientGuarantee): Fin
       'unstated-assumption',
     );
   const resolution = analysis.resolve(guarantee, MAX_LISTED_VIOLATIONS);
-  const mayReturn =
+  // A session that reads 1, 2 and 1 again has gone back if only one operation wrote 1, however the two writes are ordered.
+  const looksForReturnedValues =
     guarantee === 'monotonic-reads' && (resolution.is !== 'violated' || 'cycle' in resolution.refutation);
-  const returned = mayReturn ? findReturnedValues(links, MAX_LISTED_VIOLATIONS) : [];
+  const returned = looksForReturnedValues ? findReturnedValues(links, MAX_LISTED_VIOLATIONS) : [];
   if (returned.length > 0) {
     const unnamedKey = findUnnamedKey(history, links, returned, ({ first }) => links.source[first]);
     if (unnamedKey !== undefined)

@@ -1,3 +1,12 @@
+/**
+ * Two passes over a store's log that qualify a pass and never report a violation. `countComparisons` counts the chances that the
+ * store had to violate each guarantee, and `findOlderReads` finds reads that are suspicious but allowed.
+ *
+ * The log is stored in columns. Operation i has the accesses (single reads and writes) `[first[i], first[i + 1])`, and the links
+ * `[links.first[i], links.first[i + 1])`. A link joins a read to the operation that wrote its value, the link's `source`. Its cell
+ * is what was written: a key, or an element of a collection, whose number is then `log.keys` or more.
+ */
+
 import { sortIntoBuckets } from '../../evidence/stores/columns.js';
 import type { StoreLinks } from '../../evidence/stores/links.js';
 import { ACCESS, FROM_START, type StoreLog } from '../../evidence/stores/log.js';

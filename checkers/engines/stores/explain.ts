@@ -1,3 +1,15 @@
+/**
+ * Puts a store's anomalies into words. Most values here are indexes of one of four kinds:
+ *
+ *     operation   one request of a client
+ *     access      one read or write of a key (`i`, `read`, `write`); `owner` gives its operation
+ *     link        joins a read, `access[link]`, to the operation that wrote what it returned, which is its source
+ *     position    an operation's place in the causal order; `graph.operation` gives the operation
+ *
+ * In an anomaly, the read of `link` returned the write `older`, but missed `newer`. The steps show that `newer` follows `older`,
+ * and then the chain of links by which `newer` precedes the read.
+ */
+
 import type { History } from '../../../src/history/history.js';
 import { ownNameAt } from '../../../src/history/meaning.js';
 import { type Explanation, failingStep, step } from '../../base/findings.js';

@@ -6,6 +6,16 @@
  * the read in any topological order, so each write has a window that ends at the last read of an older value. Most windows
  * are empty or short. One sweep computes a single component of the clocks, over the overlapping windows of one session.
  * The cost is the number of operations times the number of sessions that have an open window.
+ *
+ * A position is an operation's index in that order. A link joins a read to the position of the write that it returned, its source.
+ * A cell is a key, or one element of a collection.
+ *
+ *     0  c1: write x = 1     w
+ *     1  c1: write x = 2     w', with the window [1, 3]
+ *     2  c2: read x = 2
+ *     3  c2: read x = 1      a suspect link, with the source 0
+ *
+ * The forward sweep for c1 shows that the read at 3 follows w'. The backward sweep shows that w' follows w, so the read is stale.
  */
 
 import type { WorkLeft } from '../../base/search-budget.js';
@@ -106,6 +116,7 @@ export function createStaleReadSearch(graph: StoreGraph): (limit: WorkLeft, onSt
 }
 
 const NEVER = 2 ** 31 - 1;
+/** A value of `isSuspect`: the read follows a write in its own operation, so that write counts too. Other suspects have 1. */
 const SEES_OWN_WRITE = 2;
 
 /** Merges the overlapping windows of each session into sweeps. The writes of a sweep are sorted by cell and position. */

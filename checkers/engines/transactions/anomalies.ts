@@ -1,3 +1,11 @@
+/**
+ * Names the anomalies of transactions. A cycle gets its name from the types of its edges. In a -ww-> b, b overwrote a's write. In
+ * a -wr-> b, b read it. In a -rw-> b, b overwrote what a had read. `so` is session order, and rt is real-time order.
+ *
+ * An edge's `by` has the two reads or writes that cause it. If the order of two writes was inferred, `because` has the path that
+ * forces it, and `shownBy` the read that the opposite order would contradict.
+ */
+
 import { MICRO_OP, type Transactions } from '../../../src/history/transactions/model.js';
 import { type IsolationLevel, levelImplies } from './levels.js';
 import type { DependencyEdge } from './result.js';

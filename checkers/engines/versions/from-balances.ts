@@ -1,3 +1,13 @@
+/**
+ * Finds out from a balance which writes a reply reflects. With a = 100 at first:
+ *
+ *     c1 deposits 1, 2 and 4     the writes 1, 2 and 3 of a's stream, which numbers the writes to one account
+ *     c1 reads 105               all three would give 107, so the shortfall is 2, and only write 2 explains that
+ *
+ * The state is then "up to write 1, and the extra write 3". It is `unclear` if no single subset explains the balance, and `silent`
+ * if the reply shows nothing about it.
+ */
+
 import type { History } from '../../../src/history/history.js';
 import {
   addExact,

@@ -1,3 +1,14 @@
+/**
+ * Turns each successful client operation into a step, which has the writes that it made and the state that it saw. A write is
+ * identified by a stream and a sequence number in it. The system's `observation` says what a stream is:
+ *
+ *     set            the writes that one node has accepted; a reply lists the writes that it reflects
+ *     chain          the versions of one account; a reply has one version, which includes all lower ones
+ *     balance-only   the writes of one session to one account; from-balances.ts infers them from the balance
+ *
+ * A state is `silent` if the reply shows none, and `unclear` if it shows one that cannot be decoded.
+ */
+
 import type { History } from '../../../src/history/history.js';
 import { createFieldScanner, type FieldScanner } from '../../../src/history/json/field-scanner.js';
 import { createNameInterner } from '../../../src/history/json/interner.js';

@@ -1,3 +1,14 @@
+/**
+ * Checks monotonic writes and writes-follow-reads. Before each write, a session requires its own earlier writes or those that it
+ * has observed, depending on `dependency`. If c1 writes n1:1 and then n2:1, monotonic writes can fail in two ways:
+ *
+ *     order       n2 applies n2:1 to a state that lacks n1:1
+ *     elsewhere   any reply or final read shows a state with n2:1 but without n1:1
+ *
+ * A write is identified by a stream, such as the node n1, and a sequence number. For each of its `streams`, a state has all writes
+ * `upTo` some number. It has gaps if it also has `extra` writes beyond that. A write is known if it was acknowledged.
+ */
+
 import type { History } from '../../../src/history/history.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 import type { Findings } from '../../base/checker.js';

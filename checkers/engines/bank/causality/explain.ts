@@ -27,6 +27,8 @@ export function explainUnexplainedRead(
     .sort((a, b) => b.call.invoke - a.call.invoke);
   const calls = requested.map((one) => one.call);
   const balanceOf = (account: string) => balanceAfter(initial.get(account)!, calls, account);
+  // Start from a state with all requested transfers, and take some away. Only the latest `count` may be omitted, and that number
+  // grows until the balances match.
   const omissions = requested.map((transfer) => ({
     transfer,
     legs: reverseChanges(transfer.call.legs),
@@ -64,6 +66,7 @@ function findDependency(
   included: readonly SessionTransfer[],
 ): { why: string; chain: BankCall[] } | undefined {
   const { call, previous, previousAtNode, lastTransfer } = reads[read];
+  /** Whether the read with the index `one` certainly included the transfer. */
   const isIn = (one: number, { chain, count }: SessionTransfer) => (certain?.[one][chain] ?? 0) >= count;
 
   /** Follows a session's reads backwards from `start`, and returns the earliest that includes the transfer. */

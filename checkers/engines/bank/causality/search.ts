@@ -1,3 +1,11 @@
+/**
+ * Chooses a cut for each read, in the order of completion. A cut says how many transfers of each chain the read includes (see
+ * check.ts). It must give the read's balances and include its floor, which is what the guarantee requires given the earlier cuts.
+ *
+ * `assignCuts` guesses one cut for each read, so it can prove the guarantee, but refutes it only after trying every combination.
+ * `findUnexplainedRead` makes no guesses. It can only refute, and needs a single pass for that.
+ */
+
 import { firstAbove } from '../../../../src/support/numbers.js';
 import { type CutPreference, createCutEnumerator } from './cuts.js';
 import { type Cut, createCutRequirements, type LedgerGuarantee } from './requirements.js';
@@ -54,6 +62,7 @@ export function assignCuts(
       },
     );
     if (next === undefined && !hasFinished) return 'undecided';
+    // If this read has no untried cut, forget its attempts and go back to the previous read.
     if (next === undefined) tried.length = read--;
     else {
       known.add(next.join());

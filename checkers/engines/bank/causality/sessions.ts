@@ -64,6 +64,8 @@ export function readLedgerSessions(history: History, chaining: Chaining): Ledger
       // Any attempt of a repeated transaction may have been the one that took effect, so it belongs to no session.
       const own = repeated.has(history.tx[call.invoke]) ? createSession() : session;
       own.lastTransfer = { call, chain: -1, count: 0, lastRead: own.lastRead, lastTransfer: own.lastTransfer };
+      // Transfers with the same key form a chain. The call itself as a key gives a chain of one, which a cut can omit without
+      // omitting others. `node` and `all` use that for a transfer in doubt, because it may never have been applied.
       const keys = {
         session: own,
         node: call.is === 'applied' ? call.node : call,
@@ -71,6 +73,7 @@ export function readLedgerSessions(history: History, chaining: Chaining): Ledger
         none: call,
       };
       chainKeys.set(own.lastTransfer, keys[chaining]);
+      // Later calls cannot depend on a transfer that may not have happened, so they start a new session.
       if (call.is === 'in-doubt' && own === session) sessions.delete(call.session);
     }
   }

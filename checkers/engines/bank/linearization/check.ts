@@ -160,6 +160,8 @@ function* searchWithinOrder(
 ): PartitionSearch<PartitionResult | undefined> {
   const deadlines = order.map(({ end }) => end);
   for (let i = deadlines.length - 2; i >= 0; i--) deadlines[i] = Math.min(deadlines[i], deadlines[i + 1]);
+  // The ordered call of rank r lasts from 3r + 1 to 3r + 2, which leaves 3r for the transfers that may come just before it. An
+  // event falls after the last ordered call that had completed by then.
   const instantOf = (event: number) => 3 * firstAbove(deadlines, event);
   const ranks = new Map(order.map((call, rank) => [call, rank]));
   const retimed = group.tasks.map((task, index) => {

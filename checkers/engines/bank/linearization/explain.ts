@@ -1,3 +1,13 @@
+/**
+ * Writes the messages for a bank that has no linearization. What a message can say depends on the method that failed:
+ *
+ *     explainBankRefutation   the bounds know a wrong total or the range of a balance, and the search from read to read knows only
+ *                             the observation (a read or a refusal) at which it got stuck
+ *     explainBankFailure      the general search knows the balances that were possible there, so it can also guess at the cause
+ *
+ * A task is a transfer or a read with its result. The base of a refutation is the earlier read from which it counts the transfers.
+ */
+
 import { formatAccount } from '../../../../src/history/account-names.js';
 import type { History } from '../../../../src/history/history.js';
 import {

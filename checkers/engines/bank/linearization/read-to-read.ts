@@ -173,6 +173,8 @@ function* findSuccessors(search: Search, checkpoint: Checkpoint): NonNullable<Ch
   const urgent = window.observations.reduce((a, b) => (a.end < b.end ? a : b));
   if (urgent.end > (search.furthest?.end ?? -1)) search.furthest = urgent;
 
+  // A price says how unlikely a transfer is to come before the next observation. Each round lists the sets whose total price is in
+  // the next range, so that likely sets come first. The backlog has the transfers in doubt whose clients still wait.
   const pool = createTransferPool(transfers, balances.length, (transfer) => priceOf(transfer, checkpoint));
   const backlog = transfers.filter((transfer) => transfer.end === Infinity && !isLate(transfer, checkpoint));
   const raise = areAmountsVaried(backlog) ? raisePriceAtOnce : raisePrice;

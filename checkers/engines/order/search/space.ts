@@ -1,3 +1,16 @@
+/**
+ * Defines the graph that the general search walks. A move is one operation of the history. Completed moves are numbered in the
+ * order of completion, and indeterminate ones, which need not take effect, follow them (schedule.ts).
+ *
+ * A node of the graph is a configuration, which stands for a prefix of a linearization. It has the model's state, the position
+ * (the first completed move that is not linearized), a bit for each later completed move that is, and the indeterminate moves that
+ * were `used`. A move is open if it was invoked before the move at the position completed. Only an open move may come next:
+ *
+ *     move 0   |-----|              At position 0, moves 0 and 1 are open. Linearizing move 1 only sets its bit.
+ *     move 1     |-------|          Linearizing move 0 after that clears the bit, and advances to position 2.
+ *     move 2           |-----|
+ */
+
 import type { WorkDone } from '../../../base/search-budget.js';
 import type { MoveSchedule } from './schedule.js';
 import { createTransitionTable, NO_STATE, nextStateOf, numberState, type TransitionTable } from './transitions.js';
@@ -174,6 +187,7 @@ export function applyMove(space: SearchSpace, move: number, choice: number): boo
   return true;
 }
 
+/** Unlinks or relinks moves, so that the list has exactly the completed moves from `position` on. */
 function seek(space: SearchSpace, position: number): void {
   const { after, before } = space;
   for (; space.listedFrom < position; space.listedFrom++) {

@@ -1,3 +1,9 @@
+/**
+ * Two ways to walk the graph of space.ts. A configuration stands for a prefix of a linearization, and a move adds one operation to
+ * it. Its position counts the operations, in the order of completion, up to the first that it lacks. A configuration at the
+ * position `completed` is therefore a whole linearization. If none is reached, the operation at the furthest position is reported.
+ */
+
 import type { LinearizationFailure } from '../model.js';
 import type { PartitionSearch, SearchProgress } from '../partition.js';
 import { applyMove, pushMovesToTry, type SearchSpace, startFromState } from './space.js';

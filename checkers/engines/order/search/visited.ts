@@ -64,6 +64,7 @@ export function addVisited(set: VisitedSet, config: Configuration): number {
   const { words, used } = config;
   const { stride, heads, links } = set;
   const bucket = bucketOf(set, words, 0);
+  // Rivals have the same words, but neither covers the other. `longest` is the rival that has used the most moves.
   let rivals = 0;
   let longest = -1;
   for (let other = heads[bucket] - 1, previous = -1; other >= 0; other = links[other] - 1) {
@@ -74,6 +75,7 @@ export function addVisited(set: VisitedSet, config: Configuration): number {
       if (isSubset(used, otherUsed)) set.used[other] = undefined;
       else if (rivals++ === 0 || otherUsed.length > set.used[longest]!.length) longest = other;
     }
+    // Unlink replaced configurations from the chain on the way.
     if (set.used[other] !== undefined) previous = other;
     else if (previous < 0) heads[bucket] = links[other];
     else links[previous] = links[other];

@@ -1,3 +1,16 @@
+/**
+ * When a call completes, each partial order of the sweep must include it. This file lists the ways to add that call, the goal, to
+ * one order. The goal may need a value that other unplaced calls must produce first. Those calls and the goal form a chain. If the
+ * goal is "read 3", the current value is 1, and "cas 1 → 2", "cas 2 → 3" and "write 2" are open, there are two chains:
+ *
+ *     cas 1 → 2, cas 2 → 3, read 3     at the end of the current block
+ *     write 2, cas 2 → 3, read 3       in a new block
+ *
+ * A block is a blind write and the calls up to the next one, and a site is one of the four places that sweep.ts lists for a chain.
+ * An edge is a call that changes one particular value, such as a cas, and the length of a chain counts its edges. An observer,
+ * such as a read, changes nothing. A sweep is lossy once it has skipped a possible order, and can then no longer refute.
+ */
+
 import { countInvokedBy, NEVER, NO_VALUE, type RegisterCall, type RegisterEffect, UNREAD_VALUE } from '../graph.js';
 import { listCandidateCalls } from './candidates.js';
 import {
@@ -196,7 +209,9 @@ function finishChain({ sweep, order, results }: Attempt, site: Site, chain: Chai
     if (timeline.values[value].outgoing.length > 0) closed = [...closed, { block, time, value }];
   };
   let next: PartialOrder;
+  // The values that the order has passed through. A later call may still need one of them.
   let left = chain.visited;
+  // The chain lies in the past and leaves the current value alone, or extends the current block, or begins a new one.
   if (site.time < now) {
     close(site.block, site.time, chain.value);
     next = createPartialOrder(chain, order.value, order.block, order.blockStart, closed);

@@ -1,3 +1,13 @@
+/**
+ * Keeps the sweep's list of partial orders short. After each completion, `normalizeOrder` erases the differences that no later
+ * call can notice, and `pruneOrders` drops each order whose every continuation another one has too. For example, of two orders
+ * that differ only in whether an open read is placed, the one that has placed it is enough.
+ *
+ * An observer is a call that changes nothing, and an edge is one that changes a particular value, such as a cas. A call is
+ * optional if an order may leave it out, as after a timeout. The places in the past are those before the current block and at the
+ * ends of closed blocks (state.ts), where a call that was invoked early enough can still go.
+ */
+
 import { countInvokedBy, NEVER, NO_VALUE } from '../graph.js';
 import { isTurnOver } from '../meter.js';
 import {
@@ -16,6 +26,7 @@ import {
 export function normalizeOrder({ timeline }: RegisterSweep, order: PartialOrder, completedBit: bigint): PartialOrder {
   const { open, indeterminate, values } = timeline;
   const oldest = open.find(({ bit }) => (order.placed & bit) === 0n)?.invoke ?? NEVER;
+  /** Moves a time back to just after the last invocation of an open or indeterminate call. The same calls still precede it. */
   const roundDown = (time: number) => {
     const count = countInvokedBy(indeterminate, time);
     const lastOpen = open[countInvokedBy(open, time) - 1].invoke;

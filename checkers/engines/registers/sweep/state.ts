@@ -1,3 +1,14 @@
+/**
+ * The state of a sweep, which passes over a register's events and keeps the orders that are possible so far (sweep.ts). A call is
+ * open from its invocation to its completion, and placed once an order includes it. A blind write is one that does not depend on
+ * the value before it. It begins a block, which also has the calls that follow it up to the next blind write:
+ *
+ *     write 1, read 1, cas 1 → 2  |  write 3, read 3
+ *     a closed block with value 2    the current block
+ *
+ * Sets of calls are bigints, in which each call has its `bit`.
+ */
+
 import { NEVER, type RegisterCall, type RegisterEffect } from '../graph.js';
 import type { RegisterWork } from '../meter.js';
 import type { RegisterTimeline } from '../timeline.js';

@@ -1,3 +1,9 @@
+/**
+ * Turns a verdict into a certificate that an independent verifier can check: an anomaly for a failure, or an order for a pass. An
+ * order lists either transactions or points. The points of transaction t are its begin 2t and its commit 2t + 1, so `point >> 1`
+ * is the transaction. An orphan version is one that was observed, but that no acknowledged write created.
+ */
+
 import type { Certificate } from '../../../../src/history/certificate.js';
 import { INITIAL_VERSION, MICRO_OP, TX_OUTCOME, UNKNOWN_VERSION } from '../../../../src/history/transactions/model.js';
 import { NO_EXTERNAL_READ } from '../../../../src/history/transactions/structure.js';

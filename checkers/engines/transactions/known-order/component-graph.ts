@@ -1,3 +1,12 @@
+/**
+ * The full dependency graph links only adjacent versions of a key, so its cycles pass through writers that add nothing to a proof.
+ * This file adds shortcuts to one strongly connected component of it. A helper is a vertex that stands for several transactions,
+ * and an edge out of it adds no length to a cycle.
+ *
+ * A position is an index into the version order. A run is a sequence of a key's versions whose order is known. The key's first run
+ * is its ordered prefix, and the others follow that in an unknown order (version-index.ts).
+ */
+
 import { MICRO_OP } from '../../../../src/history/transactions/model.js';
 import { NO_EXTERNAL_READ } from '../../../../src/history/transactions/structure.js';
 import { firstAbove } from '../../../../src/support/numbers.js';

@@ -1,3 +1,10 @@
+/**
+ * A run is a sequence of a key's versions whose order is known. The first is the key's ordered prefix, and the unordered runs
+ * follow it in an unknown order (version-index.ts). `order` lists the versions of all keys, and `run[i]` is the index at which the
+ * run of `order[i]` starts. A version's author is the committed transaction that wrote it, or -1 if that is unknown. Edges skip
+ * such versions. A helper is a vertex that stands for several transactions, so that one edge into it replaces an edge to each.
+ */
+
 import { MICRO_OP, type Transactions } from '../../../../src/history/transactions/model.js';
 import { NO_EXTERNAL_READ } from '../../../../src/history/transactions/structure.js';
 import {

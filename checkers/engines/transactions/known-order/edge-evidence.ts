@@ -1,3 +1,15 @@
+/**
+ * The graph stores only the type of an edge. For a report, this file finds the two micro-operations (reads or writes) behind it:
+ *
+ *     a -wr-> b   a's write, and b's read of that version
+ *     a -ww-> b   a's write, and b's write of a later version
+ *     a -rw-> b   a's read, and b's write of a later version
+ *     a -sw-> b   the same as rw, but a has written that key too; it is reported as ww
+ *
+ * A type is a set of bits. `type & -type` keeps the lowest, so an edge of several types is explained as the first of ww, wr and
+ * rw.
+ */
+
 import { MICRO_OP } from '../../../../src/history/transactions/model.js';
 import { NO_EXTERNAL_READ } from '../../../../src/history/transactions/structure.js';
 import { EDGE_TYPE } from '../graph/dependency-graph.js';

@@ -1,3 +1,9 @@
+/**
+ * Read-atomic and causal allow some cycles with rw edges, but a reader must not miss a write of a transaction that is visible to
+ * it. Such a miss closes a cycle, so only the core is searched: the part of the graph that has all its cycles. `a` is a vertex of
+ * the core, and `origin[a]` its transaction. The members `i` and `j` number the transactions of one strongly connected component.
+ */
+
 import { MICRO_OP } from '../../../../src/history/transactions/model.js';
 import { NO_EXTERNAL_READ } from '../../../../src/history/transactions/structure.js';
 import { BudgetExhaustedError, type SearchBudget, spendSteps } from '../../../base/search-budget.js';

@@ -1,3 +1,11 @@
+/**
+ * An orphan is a version that was observed, but that no acknowledged write created. A transaction with an unknown outcome must
+ * have written it, and those that write its key are the candidates. A slot is a version that some candidate must have created: an
+ * orphan, or a version that only a gap in the numbers reveals (orphan-slots.ts). Its `seenAt` is the event by which it existed.
+ *
+ * `t` is a transaction and `k` a key. A wrong guess costs only time, because the caller checks the level on the guessed log.
+ */
+
 import { TX_OUTCOME } from '../../../../../src/history/transactions/model.js';
 import { type SearchBudget, spendSteps } from '../../../../base/search-budget.js';
 import type { OrphanVersions, VersionIndex } from '../version-index.js';
@@ -62,6 +70,7 @@ export function guessOrphanWriters(
       else keys.push(k);
     }
   }
+  /** Whether t's write of k may follow every acknowledged use of k. Nobody would have seen it, so it needs no slot. */
   const mayBeLast = (t: number, k: number) => completed[t]! < 0 || completed[t]! > lastUse[k]!;
   const rank = (t: number, k: number) => {
     if (hints.early.get(k)?.has(t)) return -1;
@@ -127,6 +136,7 @@ export function guessOrphanWriters(
   function chooseWriters(k: number, { slots, candidates }: ByKey): boolean {
     spendSteps(budget, slots.length + candidates.length, 'assigning versions to indeterminate writes');
     const writers: CandidateWriter[] = [];
+    /** By preference: undecided; committed but late, or excluded; not committed; not committed and excluded. */
     const fallbacks: CandidateWriter[][] = [[], [], [], []];
     let scanned = 0;
     let taken = 0;
@@ -178,6 +188,7 @@ export function guessOrphanWriters(
     const assignment: [number, OrphanSlot][] = [];
     let head = 0;
     for (let i = 0, end = 0; i < slots.length;) {
+      // A transaction's writes must fit into the slots up to the next observed one, because only its last write is visible.
       while (end <= i || slots[end - 1]!.version < 0) end++;
       let best = -1;
       for (let at = head; at < Math.min(head + MAX_LOOKAHEAD, writers.length); at++) {

@@ -1,3 +1,14 @@
+/**
+ * The dependency graph has only the edges that are certain. So a forbidden cycle refutes a level, but the lack of one need not
+ * prove it. Two things may be open:
+ *
+ *     the writer of a version   it was observed, but only transactions with an unknown outcome can have written it (an orphan)
+ *     the order of two runs     a run is a sequence of a key's versions whose order is known, such as one write that nobody read
+ *
+ * A resolution chooses each open writer and each order of runs. The level holds if it holds under some resolution. If a and b both
+ * appended to x, and nobody read x afterwards, there are two: a before b, and b before a.
+ */
+
 import { MICRO_OP, type Transactions, TX_OUTCOME } from '../../../../../src/history/transactions/model.js';
 import { extractSubLog } from '../../../../../src/history/transactions/sub-log.js';
 import { levelForbids } from '../../anomalies.js';

@@ -1,3 +1,9 @@
+/**
+ * Under snapshot isolation, a transaction t has two points: its begin 2t and its commit 2t + 1. `at` gives a point's index in the
+ * current order. Two writers of a key overlap if each begins before the other commits, which the level forbids. The edge a -sw-> b
+ * rules that out, because it requires that a commits before b begins.
+ */
+
 import { TX_OUTCOME } from '../../../../../src/history/transactions/model.js';
 import { type SearchBudget, spendSteps } from '../../../../base/search-budget.js';
 import { buildDependencyGraph, type DependencyGraph, EDGE_TYPE } from '../../graph/dependency-graph.js';

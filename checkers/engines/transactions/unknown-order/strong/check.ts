@@ -1,3 +1,10 @@
+/**
+ * Deciding these levels is NP-complete, so cheap attempts come first. A strategy may add constraints that the level lacks, such as
+ * real-time order. An order that it finds proves the level, but its failure proves nothing. A window is a small part of the log,
+ * so it can only refute the level. An order lists points: a begin and a commit for each transaction, or one point under
+ * `serializable`.
+ */
+
 import { TX_OUTCOME } from '../../../../../src/history/transactions/model.js';
 import { BudgetExhaustedError, createSubBudget, type SearchBudget } from '../../../../base/search-budget.js';
 import type { ClientOrder, IsolationLevel } from '../../levels.js';
