@@ -1,3 +1,11 @@
+/**
+ * Matches each delivery to the application with the send of its message. A message is identified by the event of its first send.
+ * Deliveries are numbered in history order and stored in parallel arrays. Those of one message form a linked list, which starts at
+ * `last` and follows `before`. If the message of event 4 is delivered by two processes, at events 9 and 12:
+ *
+ *     at = [9, 12]     sent = [4, 4]     before = [-1, 0]     last[4] = 1
+ */
+
 import type { DeliverySpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { parseExactJson } from '../../src/history/json/exact-json.js';
@@ -99,6 +107,7 @@ function addConsumed({ order }: DeliverySpec, messageOf: Int32Array, add: Add, f
     const process = history.process[at[k]];
     if (message >= 0 && isNode[process] && exact[process] === 1) add(message, at[k]);
   }
+  // The other nodes were left out above. That matters only if one got at least two messages, which it could have reordered.
   if (!exact.includes(0)) return;
   const received = new Int32Array(history.processes.length);
   for (const row of rowsOfKind(history, 'relay', 'deliver'))

@@ -23,6 +23,7 @@ import { checkUnsentMessages } from './unsent.js';
 /** Checks the order that the section `delivery` of the spec declares. The spec must have that section. */
 export function checkDeliveryOrder(history: History, checker: Checker): Findings {
   const asReported = checkDeliveries(history, checker, false);
+  // A member may print a send late, after deliveries that then seem to be its causes. A second pass allows for that.
   const mayBeLate = asReported.violations.length + asReported.unjudged!.length > 0 && memberEvidenceOf(history);
   return mayBeLate ? checkDeliveries(history, checker, true) : asReported;
 }
@@ -108,6 +109,7 @@ function checkCausalOrder(
   const store = createVectorStore(isCausal ? width : 1, (length) => new Int32Array(length));
   /** For each send: its 1-based number among the sender's messages, and the store slot of the sender's vector. */
   const number = new Int32Array(history.length);
+  // One array serves twice: `onSend` replaces the number of a message's deliveries with the slot of its vector.
   const vectorSlots = uses ?? new Int32Array(0);
   const sends = new Int32Array(width);
   /** For each pair of processes: the component of M, and the delivery that last raised it. */
@@ -168,6 +170,7 @@ function checkCausalOrder(
     if (sendsByRequest.size > 0 && sendsByRequest.has(row)) onSend(sendsByRequest.get(row)!);
     else if (deliveries.messageOf[row] === row && number[row] === 0) onSend(row);
   }
+  // Returns the process's delivery of a message that depends on `sent`, or -1.
   const dependentOf = (process: number, sent: number) => {
     const cell = incarnations[process] * width + incarnationAt(sent);
     return joined[cell] >= number[sent] ? raisedBy[cell] : -1;

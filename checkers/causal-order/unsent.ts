@@ -24,6 +24,7 @@ export function checkUnsentMessages(
   const { history } = findings;
   const sends = Array.from(rowsOfKind(history, 'relay', 'send')).filter((row) => messageOf[row] === row);
   const fieldOf = (row: number, field: string) => readNamedField(history.body(row), field);
+  // If a field of the ID always names the sender, only a message with the node's own name there can have come from its client.
   const senderField = id.find(
     (field) => sends.length > 0 && sends.every((row) => fieldOf(row, field) === nodeAt(history, row)),
   );
@@ -38,6 +39,7 @@ export function checkUnsentMessages(
     const name = truncateText(id.map((field, i) => `${field} ${JSON.stringify(values[i])}`).join(' and '), 80);
     const observed = `${node} delivered a message with ${name}`;
     const carrier = findOtherCarrier(history, messageOf, row, values);
+    // If no delivery at all matches a send, the spec is more likely wrong than the nodes.
     if (count === 0) {
       const why = `no delivery matches a sent message, as in event ${row}. Check delivery.messages and delivery.id`;
       findings.unjudged('unsent', 'bad-evidence', why);

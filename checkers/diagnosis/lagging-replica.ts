@@ -1,3 +1,10 @@
+/**
+ * Follows a transaction from its cluster's Paxos log to one replica, and names the first step that is missing: the slot was chosen,
+ * the replica was notified, it executed the slot, and its accounts changed. A tally holds the votes for one value in one slot and
+ * ballot. A transaction between clusters needs two values, its entry (the phase `ordered`) and then its commit or abort decision.
+ * The actions on an account are `hold` (lock it), `post` (apply the change) and `release` (abort).
+ */
+
 import { formatAccount } from '../../src/history/account-names.js';
 import type { History } from '../../src/history/history.js';
 import { type Explanation, step } from '../base/findings.js';
@@ -18,14 +25,14 @@ export function explainLaggingReplica(history: History, node: string, tx: string
   const trace = paxosTraceOf(history);
   if (trace === undefined) return undefined;
   const group = trace.paxos.groupOf(node);
-  const holdings = accountActionsOf(history).filter((one) => one.tx === tx && one.group === group);
-  const own = holdings.findLast((one) => one.node === node);
+  const accountActions = accountActionsOf(history).filter((one) => one.tx === tx && one.group === group);
+  const own = accountActions.findLast((one) => one.node === node);
   if (own?.action === 'release')
     return [`${node} aborted ${tx}`, step(`${node} unlocks account ${formatAccount(history, own.account)}`, own.row)];
-  const elsewhere = holdings.find((one) => one.action !== 'hold' && one.node !== node);
+  const elsewhere = accountActions.find((one) => one.action !== 'hold' && one.node !== node);
   const tally = trace.lastChosen(group, tx);
-  const isUndecided = tally?.instance.phase === trace.paxos.ordered && crossClusterTransactionsOf(history).has(tx);
-  if (tally === undefined || isUndecided) return explainStuckTransaction(history, tx);
+  const lacksDecision = tally?.instance.phase === trace.paxos.ordered && crossClusterTransactionsOf(history).has(tx);
+  if (tally === undefined || lacksDecision) return explainStuckTransaction(history, tx);
   const conflicting = trace.paxos
     .talliesOf(group, tally.instance)
     .find((one) => isChosen(one) && valuesDiffer(one.value, tally.value));

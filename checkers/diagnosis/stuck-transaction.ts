@@ -1,3 +1,9 @@
+/**
+ * Finds where a transaction stopped in two-phase commit over Paxos. Each cluster logs an entry, whose execution locks the accounts
+ * (`hold`), and then a decision, which applies the change (`post`) or drops it (`release`). A tally holds the votes for one value
+ * in one slot and ballot. Its `chosen` is an event or undefined, so `chosen! < end` is false if there was never a quorum.
+ */
+
 import { formatAccount } from '../../src/history/account-names.js';
 import type { History } from '../../src/history/history.js';
 import { type Explanation, step } from '../base/findings.js';
@@ -63,9 +69,7 @@ const STAGES: readonly ((progress: ClusterProgress) => Explanation | undefined)[
   notDecided,
 ];
 
-/**
- * Explains where a transaction was stuck before the event `end`. Returns undefined if nothing shows that it was stuck.
- */
+/** Explains where a transaction was stuck before the event `end`. Returns undefined if nothing shows that it was stuck. */
 export function explainStuckTransaction(history: History, tx: string, end = history.length): Explanation | undefined {
   const trace = paxosTraceOf(history);
   const request = findRequest(history, tx);
@@ -147,9 +151,7 @@ function explainMisdirectedReply(
   return [`${leader} sent ${reply} and never to ${requester}`, step(`${leader} sends ${reply}`, last)];
 }
 
-/**
- * Explains what an operation was waiting for at the event `end`: its transaction or, for a read, the account's leader.
- */
+/** Explains what an operation was waiting for at the event `end`: its transaction or, for a read, the account's leader. */
 export function explainWaitingOperation(history: History, operation: number, end: number): Explanation | undefined {
   const [clause, ...steps] = findBlocker(history, operation, end) ?? [];
   // The obstacle may have cleared after the client stopped waiting. In that case "never" needs a qualifier.
@@ -269,9 +271,7 @@ function traceDelivery(
   return { cause: [why, step(`${latest.node} becomes leader`, latest.row), sent] };
 }
 
-/**
- * Looks for circumstances that may explain why a leader did not propose. The text is a suffix for "never proposed it".
- */
+/** Looks for circumstances that may explain why a leader did not propose. The text is a suffix for "never proposed it". */
 function findObstacle({ trace, request, group, end }: ClusterProgress, leader: string): Explanation {
   const { history } = trace;
   const { accounts } = request;

@@ -1,3 +1,13 @@
+/**
+ * An account's version counts its changes, so it says how many of the node's messages a balance includes, but not which ones. A
+ * change is undetermined if the balance may or may not include it. Suppose that a node starts with 10 and sends 3, that credits of
+ * 5 and 2 reach it, and that a client then reads version 2. The debit is certain and both credits are undetermined. The version
+ * leaves room for one of them, so the balance must be 12 or 9.
+ *
+ * A posting is a local event that reports a debit or a credit. The `source` of a balance is `made` in the result of an applied
+ * transfer, and `dump` in the final read.
+ */
+
 import { sum } from '../../src/support/numbers.js';
 import type { ObservedBalance } from '../evidence/bank/observed-balances.js';
 import type { BalanceChange, ExpectedBalance } from './balance.js';
@@ -61,8 +71,8 @@ function expectedFrom(
   if (source === 'made' && all.findLast((one) => one.tx === tx) === undefined) return undefined;
   const expected = { balance: total, basis: 'the messages it sent and received', changes: () => all };
   // Report a wrong version only if the balance is right.
-  const byAll = balance === total && version !== all.length ? { ...expected, version: all.length } : expected;
-  if (version >= all.length) return byAll;
+  const afterAllChanges = balance === total && version !== all.length ? { ...expected, version: all.length } : expected;
+  if (version >= all.length) return afterAllChanges;
   if (all.length > MAX_MESSAGES && source !== 'dump') return undefined;
   // A node may credit a message some time after consuming it.
   const undetermined = all.filter((one) =>
@@ -70,14 +80,16 @@ function expectedFrom(
       ? one.row >= requestedAt && one.tx !== tx
       : one.consumedAt < 0 || one.consumedAt >= requestedAt || source !== 'dump',
   );
-  if (undetermined.length === 0) return byAll;
+  if (undetermined.length === 0) return afterAllChanges;
   const uncertain = undetermined.map(({ change }) => change);
   const min = total - sum(uncertain);
-  const counted = version - (all.length - undetermined.length);
-  if (counted < 0) return { ...expected, balance: min, version: all.length - undetermined.length };
+  const includedCount = version - (all.length - undetermined.length);
+  // The version is too low even for the certain changes.
+  if (includedCount < 0) return { ...expected, balance: min, version: all.length - undetermined.length };
   if (undetermined.length > MAX_EXHAUSTIVE) return { ...expected, balance: min, uncertain };
-  const possible = [...new Set(subsetSums(uncertain, counted))].map((sum) => min + sum);
-  const candidates = () => (counted > 0 ? [] : all.map((one) => ({ ...one, isExcluded: undetermined.includes(one) })));
+  const possible = [...new Set(subsetSums(uncertain, includedCount))].map((sum) => min + sum);
+  const candidates = () =>
+    includedCount > 0 ? [] : all.map((one) => ({ ...one, isExcluded: undetermined.includes(one) }));
   return { ...expected, balance: possible.includes(balance) ? balance : possible[0], possible, changes: candidates };
 }
 

@@ -1,3 +1,12 @@
+/**
+ * Compares one balance with what it should be. Each kind of bank derives an `ExpectedBalance` in its own way, and this file
+ * decides. A balance is right if it equals the certain part plus some subset of the uncertain changes. With 10 certain, and -3 and
+ * +5 uncertain, those are 10, 7, 15 and 12. If there are too many subsets to try, `hasSubsetSum` returns undefined, and the rule is
+ * left unchecked.
+ *
+ * The `source` of a balance is `made` in the result of an applied transfer, `event` in a local event, and `dump` in the final read.
+ */
+
 import { HARNESS } from '../../src/history/event.js';
 import { addIfAbsent } from '../../src/support/collections.js';
 import { type Diagnosis, type Explanation, nameLikelyCause, step, withAccounts } from '../base/findings.js';
@@ -55,6 +64,7 @@ export function checkObservedBalance(bank: MoneyContext, observed: CheckedBalanc
   const isRightVersion = !hasVersion || expected.version === version;
   const isRight = isRightVersion && hasSubsetSum(balance - expected.balance, uncertain);
   const [min, max] = expected.versions ?? [version, version];
+  // Only the version is wrong. To report that, compare again with the nearest valid version as the expected one.
   if (isRight && (version < min || version > max))
     return checkObservedBalance(bank, observed, {
       balance,

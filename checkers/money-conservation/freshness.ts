@@ -1,3 +1,14 @@
+/**
+ * A balance names the changes that it reflects by position. A stream is a numbered sequence of changes: the versions of one
+ * account, or the writes that one node accepted. A balance reflects a prefix of each stream, and the length of that prefix is its
+ * level. So two things can be checked without any arithmetic on amounts:
+ *
+ * - Too early: a read returns version 2 at event 6, but the transfer that created version 1 or 2 is requested only at event 8.
+ * - Stale: a node shows version 5, and answers a later request with version 4.
+ *
+ * A posting is a local event that reports a debit or a credit. `seen` and `also` are the two fields of a write set.
+ */
+
 import type { History } from '../../src/history/history.js';
 import { firstAbove } from '../../src/support/numbers.js';
 import { step } from '../base/findings.js';

@@ -1,3 +1,16 @@
+/**
+ * An open bank is one with no prescribed protocol, so only its replies are known. It may declare a consistency level, and the level
+ * decides how much a result must satisfy:
+ *
+ *     at every level          each balance can be reached by the transfers requested so far
+ *     with one order          a result also reflects a prefix of that order, and a read of all accounts has the right total
+ *     without one order       a credit may lag behind its debit, so only the final reads must have the right total
+ *     saga                    the same, and a transaction that fails may show its steps until they are undone
+ *
+ * A bank without a level must have the right totals, but needs no order. An observation is a read or a refusal, because a refusal
+ * shows that an account held too little. A transfer is in doubt if its outcome is unknown.
+ */
+
 import { BANK_LEVELS, type BankLevel, declaredLevelOf, hasAccountPerNode } from '../../src/history/bank-consistency.js';
 import type { History } from '../../src/history/history.js';
 import { ownFieldAt, ownNameAt } from '../../src/history/meaning.js';

@@ -46,6 +46,7 @@ export function checkReadTotals(bank: MoneyContext, known?: KnownBank): void {
     accounts.add(String(from)).add(String(to));
   }
   all.sort((a, b) => a.row - b.row);
+  // If neither the bank nor the configuration gives the total, the first read without a nil balance does.
   const first = all.find(({ balances }) => balances.every(([, balance]) => balance !== null));
   const stated = known === undefined ? config.totalAmount : sumExact([...known.initial.values()]);
   const isKnown = isExactNumber(stated);
@@ -56,8 +57,9 @@ export function checkReadTotals(bank: MoneyContext, known?: KnownBank): void {
     if (known !== undefined && !checkComplete(bank, read, accounts)) continue;
     const range = known === undefined ? [total, total] : known.totalsOf({ invoke: read.invoke, end: read.row });
     if (range === undefined) continue;
+    // Deposits and withdrawals change the total. While they are in progress, it is known only within a range.
     if (range[0] === total && range[1] === total) checkTotal(bank, read, total, isKnown ? undefined : first);
-    else checkOpenTotal(bank, read, range);
+    else checkTotalInRange(bank, read, range);
   }
   Object.assign(bank.counts, { balances: all.length, accounts: accounts.size });
 }
@@ -108,7 +110,7 @@ function checkComplete({ violation }: MoneyContext, { row, client, balances }: R
   return false;
 }
 
-function checkOpenTotal(bank: MoneyContext, { client, total, row }: Read, [min, max]: readonly ExactNumber[]): void {
+function checkTotalInRange(bank: MoneyContext, { client, total, row }: Read, [min, max]: readonly ExactNumber[]): void {
   if (!isBelow(total, min) && !isBelow(max, total)) return;
   bank.violation(
     'read-total',

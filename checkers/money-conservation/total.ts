@@ -1,3 +1,17 @@
+/**
+ * The harness ends a run by asking each node for a dump, which lists its accounts in pages (`rows`). A dump also lists the changes
+ * that the node has prepared but not applied (`held`). Two equations are checked, depending on where the accounts are:
+ *
+ *     total          every node has all accounts     its balances = the initial total
+ *     grand-total    the accounts are spread out     all balances + the money in flight = the initial total
+ *
+ * Suppose that the bank began with 100, the balances add up to 90, and a transfer of 4 is still in the network. Then 6 is
+ * unaccounted for. That is ambiguous if a message with 6 reached a node that may not have consumed it. It is a violation if nothing
+ * explains it.
+ *
+ * `bank.suspects` are the nodes with a reported violation, which would also make their totals wrong.
+ */
+
 import { HARNESS } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
 import { sum } from '../../src/support/numbers.js';
@@ -157,8 +171,8 @@ function checkGrandTotal(bank: MoneyContext, dumps: readonly FinalDump[]): void 
   const listed = new Map(
     complete.flatMap((dump) =>
       [...dump.accounts].flatMap(([account, { row, balance }]) => {
-        const isLeftOver = findOwnerDump(bank, complete, dump, account) !== undefined;
-        return isLeftOver
+        const isCopyAtNonOwner = findOwnerDump(bank, complete, dump, account) !== undefined;
+        return isCopyAtNonOwner
           ? []
           : [[account, { row, balance: balance + committedHeldAmount(history, dump, account) }] as const];
       }),

@@ -1,3 +1,15 @@
+/**
+ * A transfer passes through stages, and each leaves evidence: the client's request, a debit, a message if the system sends money in
+ * messages (`spec.transit`), and a credit. Debits and credits are postings, which nodes report as local events. This file collects
+ * the stages of each transfer in a trace, and compares them with each other:
+ *
+ *     request 5, debit 5, message 5, credit 5      correct
+ *     request 5, debit 5, message 5, credit 4      changed-amount
+ *     request 5, debit 5                           debit, once the system has settled: the money was never sent
+ *
+ * A node need not report postings, so a missing one counts only against a node that reports them (`reporting`).
+ */
+
 import type { History } from '../../src/history/history.js';
 import { createFieldScanner, parseIntegerAt } from '../../src/history/json/field-scanner.js';
 import { addIfAbsent, appendCompact } from '../../src/support/collections.js';

@@ -1,3 +1,13 @@
+/**
+ * In these banks, each change to an account creates its next version. A node reports the change in a local event, called a posting.
+ * Replaying the postings gives the balance of every version, with which any returned balance can be compared:
+ *
+ *     version 0: balance 10     version 1: t1 debits 3, balance 7     version 2: t2 credits 5, balance 12
+ *
+ * A read that returns version 1 must then have balance 7. A node that reports no postings is silent, and silent-nodes.ts checks it.
+ * The `source` of a balance is `made` in the result of an applied transfer, `event` in a posting, and `dump` in the final read.
+ */
+
 import type { History } from '../../src/history/history.js';
 import { addIfAbsent } from '../../src/support/collections.js';
 import { step, withCause } from '../base/findings.js';
@@ -360,7 +370,9 @@ function checkAgainstReplica(bank: MoneyContext, replica: Replica, observed: Obs
   const isKnown = (one: Version) =>
     one.process < 0 || (one.row < observed.requestedAt && isAlive(bank.history, one.process, row));
   const oldest = isFinal ? newest : bank.history.header.groups === undefined ? versions.findLastIndex(isKnown) : 0;
+  // A version outside the allowed range is compared with the nearest one inside, and so is reported as wrong.
   const at = Math.min(Math.max(version, oldest), newest);
+  // Only the changes after the last correct balance can be the cause of a wrong one.
   const since = Math.min(replica.lastCorrect.get(account) ?? 0, Math.max(version, 0)) + 1;
   const changes = () => versions.slice(since, at + 1);
   const { balance, tx: createdBy, row: createdAt } = versions[at];

@@ -1,3 +1,12 @@
+/**
+ * Every node (branch) has a replica of the accounts, accepts writes, and passes them on. The writes that one node accepts are its
+ * stream, and are numbered from 1. A reply's write set has a prefix of each stream (`upTo`), and perhaps single later writes
+ * (`extra`). If an account starts with 10, n1:1 deposits 5 and n2:1 withdraws 3, then a reply with the write set {n1:1} must have
+ * balance 15.
+ *
+ * A posting is the local event in which a node reports applying a write.
+ */
+
 import type { History } from '../../src/history/history.js';
 import { addIfAbsent } from '../../src/support/collections.js';
 import { firstAbove, sum } from '../../src/support/numbers.js';
@@ -49,6 +58,7 @@ export function checkWriteSetBank(bank: MoneyContext, isStrict: boolean): void {
     // In the final read, the version is the number of writes that the balance reflects.
     const size = sum(set.upTo) + (set.extra?.length ?? 0);
     const version = Number.isNaN(observed.version) || observed.version === size ? undefined : size;
+    // `version` is set only if the reply's is wrong. That can be reported even if an unknown write hides the right balance.
     const expected = writeIndex.balanceOf(set, account) ?? (version === undefined ? undefined : balance);
     if (expected === undefined) {
       const why = `${node}'s balance includes a write that no result or local event describes (event ${row})`;

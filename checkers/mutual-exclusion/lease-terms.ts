@@ -70,7 +70,13 @@ const pausesOf = oncePerHistory((history) => {
   return Map.groupBy([...paused, ...stalled], ({ node }) => node);
 });
 
-/** A lease in which another node entered, as it was then. */
+/**
+ * A lease in which another node entered, as it was then.
+ *
+ * An overlap in recorded time need not be a bug. Suppose that a lease lasts 1 s, and is granted to n1 at 0 s. The grant is delayed,
+ * so n1 enters at 0.4 s, and its `expiry` is 1.4 s. The grantor counts from 0 s, and may let n2 enter at 1.1 s. The functions below
+ * decide whether such a delay, a pause of the holder, or late recording can explain an overlap.
+ */
 export interface LeaseOverlap {
   first: Lease;
   second: Lease;
@@ -118,6 +124,8 @@ function mayHaveBegunBy(history: History, enter: number, deadline: number): bool
       faultInstancesOf(history).some(({ begin, end }) => begin < enter && !(time[end] < deadline))
     );
   if (deadline < 0) return false;
+  // Walk back from `enter` to the deadline. The holder's last message from a non-client is taken for the grant, and any that it
+  // sent to one for the request. The lease certainly began after the deadline only if both were sent after it.
   let hasRequest = false;
   let hasGrant = false;
   for (let row = enter - 1; row >= 0 && time[row] > deadline; row--) {

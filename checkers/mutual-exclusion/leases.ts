@@ -189,6 +189,8 @@ function checkGuardedWork(state: State, row: number): void {
     .filter((lease) => isAnswer || lease.process === history.process[row]);
   // An answer needs the lock at some time since its request.
   const since = isAnswer ? history.ref[row] : row;
+  // `held` are the leases that the node had not given up. One of them is valid unless it had been replaced or had run out. Work
+  // under any other is a violation, unless it carries a token for the receiver to reject, or was only recorded late.
   const held = own.filter(({ left = Infinity, process }) => left > since && isAlive(history, process, since));
   const isValid = (lease: Lease) => (lease.replaced ?? Infinity) > since && !hadCertainlyExpired(history, lease, since);
   if (held.some(isValid) || (isAnswer && mayHaveEntered(history, row))) return;

@@ -18,7 +18,12 @@ import type { CriticalSection } from './sections.js';
 
 /** What differs if the critical sections are those of members, whose events may be recorded late. */
 
-/** Explains why `first` may have ended before `second` began, or the other way round. */
+/**
+ * Explains why `first` may have ended before `second` began, or the other way round.
+ *
+ * A member is an unmodified program. It writes its events to a file, or prints lines that patterns turn into events. A line can
+ * follow its action by some time: p1 releases the lock, p2 enters and prints that, and only then does p1 print that it left.
+ */
 export function whyOverlapIsUncertain(history: History, first: CriticalSection, second: CriticalSection) {
   if (memberEvidenceOf(history) === undefined) return undefined;
   const mayEndBefore = ({ left }: CriticalSection, { entered }: CriticalSection) =>

@@ -129,7 +129,12 @@ export interface LateEntry {
   replaced: number;
 }
 
-/** The late entries, by their events. */
+/**
+ * The late entries, by their events.
+ *
+ * For example, n1 is granted token 1 and pauses, n2 is granted token 2 and enters, and then n1 enters with token 1. The tokens were
+ * granted in order, so this entry is late and not wrong. If n2's grant is unknown or guessed, its entry stands in for it.
+ */
 export const lateEntriesOf = oncePerHistory((history): ReadonlyMap<number, LateEntry> => {
   const late = new Map<number, LateEntry>();
   const latest = new Map<string, Entry>();
@@ -204,6 +209,7 @@ function checkGrants({ history, violation }: FindingsBuilder, spec: MutualExclus
       reported.has(before.row)
     )
       continue;
+    // The grantor had received this token itself, so it may only have passed it on.
     if (listCarriers(history, { row: entry.grant!, token: entry.token!, since: -1 }).length > 0) continue;
     violation(
       'token',

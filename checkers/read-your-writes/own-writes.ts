@@ -1,3 +1,9 @@
+/**
+ * A session is a list of steps, one for each completed operation of a client. A step has the writes that it made, and the `state`
+ * that its reply reflects. If the reply has only a balance, several sets of writes may explain it, and the state is `unclear`. The
+ * balance can still show that an own write is missing (`lacksOwnWrites`), or fit the client's own writes (`matchesOwnWrites`).
+ */
+
 import type { History } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
 import type { Findings } from '../base/checker.js';
@@ -63,6 +69,7 @@ export function checkOwnWrites(history: History, rules: readonly string[]): Find
     });
   }
   const initial: unknown[] = Object.values(history.header.accounts);
+  // An initial balance would also fit a system that discards every write.
   const showsWrites = (read: SessionStep) =>
     read.matchesOwnWrites && !initial.includes(log.operations.result(read.operation).balance);
   // A user's system or an assignment output has no way to list its writes, so the right balance must suffice.

@@ -30,6 +30,15 @@ const RELAXED_SEARCH_STEPS = 2e6;
 const MAX_SHORT_HISTORY = 1000;
 const MAX_CALLS_SHOWN = 12;
 
+/**
+ * A violation of `level` fails, and a pass needs `sufficient`, which may be stronger. The work is done in this order:
+ *
+ * 1. A strict level is linearizability, which has its own check.
+ * 2. Look for a result that no order can explain (`refutation`).
+ * 3. Without one, try the shortcuts to a pass: a guessed order, or a linearization, which satisfies every level.
+ * 4. Search for a serial order, with limited effort.
+ * 5. If that neither suffices nor refutes, a linearization may still give a pass.
+ */
 export function checkOpenBankIsolation(
   history: History,
   level: SelectableLevel,
@@ -138,6 +147,8 @@ function findSerialOrder(history: History, limits: SearchLimits): Diagnosis | 'f
     return outcome.is;
   }
 
+  // Real time prunes the search, so it is given up in stages: for no call, then for reads and refusals, then for all. Only the last
+  // search allows every serial order, so only its failure is a violation.
   if (declaredLevelOf(history.header) === undefined && search(() => false) === 'linearizable') return 'found';
   if (search(({ is }) => is === 'read' || is === 'refused') === 'linearizable') return 'found';
   const outcome = search(() => true);

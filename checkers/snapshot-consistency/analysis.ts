@@ -1,3 +1,14 @@
+/**
+ * The data that the rules of a Chandy-Lamport snapshot work on. read-snapshots.ts fills it in.
+ *
+ * Each node records its balance, and then sends a marker on each outgoing channel. It records the transfers that arrive on an
+ * incoming channel until that channel's marker does. The points at which the nodes record their balances form the cut.
+ *
+ * A `SnapshotNode` and a `SnapshotChannel` last for the whole run. For each snapshot, a node has a `SnapshotPart` and a channel has
+ * a `ChannelState`, which holds positions in the channel's list of transfers. If the sender had sent 5 transfers when it recorded,
+ * and the receiver had consumed 3 when it did, then those at indices 3 and 4 cross the cut, and belong in the channel's recording.
+ */
+
 import { NODE_KINDS } from '../../src/history/event.js';
 import type { TransitSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';

@@ -56,6 +56,11 @@ export function checkBankReads(history: History, timeLimit?: TimeBudget): Findin
   };
 }
 
+/**
+ * Returns a function that looks for transfers that give a read's balances. It first tries the prefixes of an order. If the bank
+ * need not have one order, any subset of the requested transfers will do. `unordered` means that no prefix fits but a subset may,
+ * and the bank does not say which of the two it promises.
+ */
 function createCutMatcher(
   { history, initial, transfers }: OpenBank,
   timeLimit?: TimeBudget,

@@ -14,6 +14,12 @@ import { checkShownTotals } from './shown-totals.js';
 /**
  * `checkSteps` checks every step of the algorithm, which takes each member's own events and messages, in their true order. Printed
  * lines need not be in that order, so for them it only explains a wrong total.
+ *
+ * The weaker check, `totals`, needs only the snapshots that members return to clients or report as events:
+ *
+ *     the reports do not show every step      the totals
+ *     they do, in the event file              the steps, unless a returned snapshot has a wrong total
+ *     they do, in printed lines               the totals, or the steps if those explain a wrong total
  */
 export function checkMemberSnapshots(history: History, checkSteps: () => Findings): Findings {
   const { snapshots: spec, transit } = history.header.spec;

@@ -1,3 +1,12 @@
+/**
+ * Replays the messages of a Chandy-Lamport snapshot. A transfer is sent, then delivered to the receiver's inbox, and then consumed.
+ * Sending and consuming change the running balance of a node. When the node records its state, `placeCut` saves that balance and
+ * the position in each of its channels, so that the rules can later compare them with what it recorded.
+ *
+ * A node is exact if it reports when it consumes each message. For any other, a marker counts as consumed on delivery. Lost,
+ * duplicated and reordered messages break the algorithm's assumptions, and the first of each is noted in `broken`.
+ */
+
 import { ERROR_CODES } from '../../src/history/error-codes.js';
 import { NODE_KINDS } from '../../src/history/event.js';
 import type { TransitSpec } from '../../src/history/header.js';

@@ -1,3 +1,16 @@
+/**
+ * Compares what nodes recorded for a Chandy-Lamport snapshot with their messages. The transfers of a channel are numbered in send
+ * order, and a `ChannelState` places the cut among them with three counts:
+ *
+ *     sent         transfers that the sender had sent when it recorded its state
+ *     consumed     transfers that the receiver had consumed when it recorded its state
+ *     delivered    transfers that had reached the receiver by then, consumed or not
+ *
+ * With sent = 5 and consumed = 3, the channel's recording must hold transfers 3 and 4. With sent = 3 and consumed = 5, the
+ * receiver's state includes money that the sender's state has too, which violates `cut`. A node is exact if it reports when it
+ * consumes each message. `closed` is the event that ended a channel's recording, and `isOwn` means a user's system.
+ */
+
 import { parseValueAt } from '../../src/history/json/field-scanner.js';
 import { ownFieldAt } from '../../src/history/meaning.js';
 import { addIfAbsent } from '../../src/support/collections.js';
@@ -100,6 +113,8 @@ function findStateCause(
       steps: unbacked.slice(0, MAX_CITED_POSTINGS).map(({ action, row }) => step(`${part.node.name} ${action}`, row)),
     };
   }
+  // Look at the channels with exactly one end at this node. Leaving out an incoming transfer, or including an outgoing one too
+  // early, makes the balance too low by its amount. The other two mistakes make it too high.
   let nearest = { distance: CAUSE_SEARCH_WINDOW, why: '', steps: [] as ViolationStep[] };
   for (const { channel, from, to, sent: before, consumed } of snapshot.channelStates) {
     if ((from === part) === (to === part)) continue;
@@ -313,6 +328,7 @@ function checkMarker(
       report('marker', summary, step(`${node.name} sends its marker without having recorded its state`, marker));
     return false;
   }
+  // `next` is the sender's first transfer after its cut, if any. The marker is right unless that was sent before it.
   if (record === undefined || (marker >= 0 && !(next <= marker))) return true;
   if (marker >= 0) {
     const transfer = formatChannelTransfer(analysis, channel, channelState.sent);

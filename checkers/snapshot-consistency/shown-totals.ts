@@ -1,3 +1,15 @@
+/**
+ * A snapshot is shown in replies, events or printed lines: a state for each node, and the money in the channels. It is whole if it
+ * has as many states as there are nodes, and right if it also adds up to the initial total.
+ *
+ * A wrong total is not yet a violation, because the snapshot may have been read incompletely. Suppose that two members began with
+ * 10 each, and show the states 7 and 10 but no channel. The missing 3 is a violation only if none of these explains it:
+ *
+ * - A fault interrupted the snapshot, or the system does not tolerate a fault that occurred.
+ * - The run ended while a channel was still being recorded.
+ * - The channel's line was missed by its pattern, or counted for another snapshot (`findDoubt`).
+ */
+
 import type { History } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
 import {
@@ -47,6 +59,7 @@ export function checkShownTotals(history: History, snapshots: readonly ShownSnap
   const initial = sumExact(nodes.map((node) => accounts[node]));
   const untolerated = findUntoleratedFault(history);
   const whole = snapshots.filter(({ states }) => states.length === nodes.length);
+  // The program's style is unknown, so take the one that leaves the fewest snapshots wrong.
   const [{ inFlight, wrong }] = CHANNEL_STYLES.map((inFlight) => ({
     inFlight,
     wrong: whole.filter(({ states, channels }) => addExact(totalOf(states), inFlight(channels)) !== initial),
@@ -194,6 +207,7 @@ function showsOnlyInitialState(history: History, snapshots: readonly ShownSnapsh
   const earlier = [...invoke.keys()]
     .filter((i) => end[i] < request && end[i] >= 0 && result(i).result === 'applied')
     .map((i) => args(i));
+  // Some node had gained money from the transfers that completed before the last snapshot was requested.
   return nodes.some(
     (node) =>
       Number(

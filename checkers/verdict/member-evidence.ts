@@ -1,3 +1,9 @@
+/**
+ * A member is an unmodified program, whose events come from its event file or from patterns over its output. Checkers are written
+ * for the local events and messages of nodes, so they get a view of the history in which members' events have that form. This file
+ * runs a checker on that view, finds the events that would mislead it, and warns of those that no checker reads.
+ */
+
 import type { SystemSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { createMemberNamer } from '../../src/history/member-messages.js';
@@ -149,6 +155,7 @@ export function warnUnusedMemberEvents(history: History, checkers: readonly (Che
   const { transit, roles } = history.header.spec;
   const spec = { ...history.header.spec, transit: transit && { message: transit.message } };
   const sections = Object.entries(SECTION_READERS).filter(([, readers]) => readers.some((one) => names.includes(one)));
+  // A kind of event is used if one of these sections names it anywhere, so their JSON text is searched for the quoted name.
   const named = JSON.stringify([roles, ...sections.map(([section]) => spec[section as keyof SystemSpec])]);
   const readsClocks = names.includes('lamport-clock') || names.includes('vector-clock');
   const isUsed = ({ kind, clock, vclock }: Record<string, unknown>) =>

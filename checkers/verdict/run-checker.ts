@@ -31,6 +31,8 @@ export function runChecker(
   budget?: TimeBudget,
 ): Verdict {
   const history = chooseView(checker, recorded);
+  // Each layer keeps a system from being blamed for how its run was recorded. From the outside in, they turn members' events into
+  // local events, keep malformed evidence from deciding, and allow for unknown updates and for wrong names in the system file.
   const findings = checkWithMemberEvents(checker, history, (whole) =>
     checkOnSoundEvidence(checker, whole, (sound) =>
       checkWithKnownUpdates(checker, sound, () =>
@@ -172,6 +174,7 @@ function remedyFor(
   if (spec.evidence?.[name] !== undefined) return `this could be checked if ${spec.evidence[name]}`;
   // No evidence is missing if the reason names the flag that resolves it.
   if (explainsOwnRemedy(code)) return undefined;
+  // A check is `misplaced` if it does not apply to this kind of system, so more events would not help.
   if (reason === 'unsupported' && misplaced && hasEndedBeforeWorkload(history))
     return REMEDY_BY_REASON['incomplete-history'];
   if (reason === 'unsupported' && misplaced && !traitsOf(spec).hasStrictEnvelopes) return undefined;

@@ -1,3 +1,13 @@
+/**
+ * The rules compare the actions of one transaction. `prepare`, `vote`, `commit`, `abort` and `acknowledge` are messages, and a vote
+ * is always one to commit. The others are local events: `hold` locks an account, `post` applies the change, and `release` drops it.
+ * A `group` is the index of a cluster. If cluster A coordinates, the actions at cluster B follow this order:
+ *
+ *     A sends prepare, B holds, B sends vote, A sends commit, B posts, B sends acknowledge
+ *
+ * A posts only after B's vote. A client may coordinate instead, and then both clusters vote.
+ */
+
 import type { History } from '../../../src/history/history.js';
 import { type Checker, type Findings, livenessRules, safetyRules } from '../../base/checker.js';
 import {

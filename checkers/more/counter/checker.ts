@@ -121,7 +121,13 @@ function checkBounds(object: Counter, reported: ReadonlySet<WorkloadOperation>, 
   return count;
 }
 
-/** Checks that the counter converged to a possible sum. Returns the reads that it reported. */
+/**
+ * Checks that the counter converged to a possible sum. Returns the reads that it reported.
+ *
+ * An add is indefinite (`info`) if its outcome is unknown. With acknowledged adds of 1 and 2 and an indefinite one of 10, a final
+ * read must return 3 or 13. `phase.hadTime` says whether the history shows that the system had time to converge. With eventual
+ * consistency, a wrong sum is excused if that is `no`. Two possible sums that differ are a violation only if it is `yes`.
+ */
 function checkFinalReads(object: Counter, phase: FinalPhase, findings: FindingsBuilder): Set<WorkloadOperation> {
   const { history } = findings;
   const { adds, ofKey, isStrong } = object;

@@ -74,7 +74,18 @@ const DIRECTORY_CHANGE_KINDS: ReadonlySet<string> = new Set([
   'attribute',
 ]);
 
-/** Tracks every node's disk. Call `step` with each event that belongs to a process. */
+/**
+ * Tracks every node's disk. Call `step` with each event that belongs to a process.
+ *
+ * A write is durable once it is synced, but it helps only in a file that recovery reads. Take the usual atomic replacement:
+ *
+ *     create tmp, write, sync       the write is durable, but the file may be temporary, so it is `undecided`
+ *     rename tmp to state           a crash could still undo the rename
+ *     sync the folder               the file is permanent, and its write counts for the disk's `lastDurable`
+ *
+ * A new log is never renamed. It becomes permanent when the node relies on it, by acknowledging something that only that file can
+ * hold.
+ */
 export function observeDisks(history: History, counts: { writes: number }) {
   const disks = new Map<string, ObservedDisk>();
   const kinds = history.kinds.map(({ v, k }) => (v === 'disk' ? k : ''));

@@ -78,6 +78,11 @@ export function createRecoveryCheck(findings: FindingsBuilder, disks: ObservedDi
       keepLatest(recovered(participant), posted[process], recovery.firstDelivery ?? row);
   }
 
+  /**
+   * `known` is what the node has recovered. A change that it lacks is lost if it was certainly on the disk, which takes one of
+   * three proofs: the node is built in and synced after the change, it has truncated synced bytes, or an earlier incarnation read
+   * the change from disk. A change does not count if its account has moved to another cluster since.
+   */
   function checkMissingChanges(process: number, { truncation }: Recovery, known: LatestChanges, row: number): void {
     const { participant } = history.processes[process];
     const name = formatIncarnation(history, process);

@@ -1,3 +1,15 @@
+/**
+ * Compares three records of each transfer: the reply that its client got, the postings of the nodes, and the nodes' answers when
+ * the harness asks for its outcome at the end. A posting is a local event that reports a change to one account.
+ *
+ *     the client got          the postings show                             rule
+ *     "applied"               nothing at the node that replied              lost (with clusters: nothing at any node)
+ *     "applied"               nothing at some replica, in the end           everywhere
+ *     a refusal               a change                                      ghost
+ *     any reply               two changes to one account at one node        twice
+ *     (no request)            a change                                      uninvited
+ */
+
 import { formatAccount } from '../../../src/history/account-names.js';
 import type { History } from '../../../src/history/history.js';
 import { addIfAbsent, appendCompact } from '../../../src/support/collections.js';

@@ -126,6 +126,8 @@ function checkPosition(findings: FindingsBuilder, node: string, chain: Chain, bl
   const rowAt = (at: number) => blocks[at - base]?.row ?? -1;
   const before = blocks[height - 1 - base];
 
+  // A ledger starts with the first block of a node that has not restarted, or when a restarted node starts over at height 1. Any
+  // other first block after a restart may continue a recovered chain, so only its link is checked.
   if (blocks.length === 0 ? !resumed : resumed && height === 1) {
     if (height === 1 && prev === GENESIS_HASH) return;
     const wrong = height === 1 ? `links to ${prev}` : `has height ${height}`;

@@ -20,7 +20,12 @@ import { type createNameLimiter, nameOfInvariantKey } from './names.js';
 
 /** Whether every replica catches up. The run waits with the same functions with which the checker then decides. */
 
-/** The latest report of each `monotonic` key with `converges`, by key and node. */
+/**
+ * The latest report of each `monotonic` key with `converges`, by key and node.
+ *
+ * A `Claim` is one such report. The targets are the values when the faults healed, so a replica need not keep up with later
+ * progress. If n1 had 7 and n2 had 4 at that time, n2 must reach 7 before the run stops waiting, even if n1 is at 9 by then.
+ */
 export type ConvergingValues = Map<string, Map<string, Claim>>;
 
 export function addConvergingValue(values: ConvergingValues, claim: Claim): void {
@@ -70,6 +75,7 @@ export function checkConvergence(
     return unjudged('converges', 'incomplete-history', 'the run did not wait for the replicas to catch up');
   const valuesAt = (row: number) => {
     const values: ConvergingValues = new Map();
+    // A wipe gives a member an empty folder, so its earlier reports no longer describe it.
     const wipes = countWipes(history, row);
     for (const claim of converging)
       if (claim.row < row && (claim.wipes ?? 0) === wipes.count(claim.node)) addConvergingValue(values, claim);

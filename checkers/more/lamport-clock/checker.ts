@@ -147,6 +147,13 @@ function createIncarnation() {
   };
 }
 
+/**
+ * Notes a message that the node has consumed, or may have. A message is passed over if it may have been consumed, and one that
+ * arrived after it certainly was. A later clock that ignores it is then suspect but not provably wrong, so `onClaim` leaves the
+ * rule unchecked.
+ *
+ * The clock of event -1 is undefined, so `!(a <= b)` here and below means that a is higher, or that there is no b yet.
+ */
 function onMessage({ history }: State, incarnation: Incarnation, delivery: number, certain: boolean): void {
   const clockOf = (one: number) => history.clock[history.ref[one]];
   const clock = clockOf(delivery);

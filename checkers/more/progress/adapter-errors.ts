@@ -46,6 +46,7 @@ export function checkAdapterErrors({ history, unjudged }: FindingsBuilder, error
     return;
   }
   const { lastEnd } = faultImpactOf(history);
+  // Without final reads, look at the clients' last unbroken series of errors, after the last fault has ended.
   const failed = own.slice(own.findLastIndex((i) => !errors.has(i)) + 1).filter((i) => invoke[i] > lastEnd);
   // A follower may refuse every request, and an adapter may report a refusal such as "sold out" as a definite error.
   const countMembers = (operations: number[]) => new Set(operations.map((i) => at[i])).size;

@@ -62,6 +62,19 @@ export const progress: Checker = {
   check,
 };
 
+/**
+ * An operation ends as ok, as failed, with an unknown outcome (`ENDED_INFO`), or never (`PENDING`). One that timed out is a
+ * violation only if nothing excuses it. The loop below tries these excuses in order:
+ *
+ * 1. Its step in the scenario says what should become of it.
+ * 2. A fault overlapped it.
+ * 3. Its client gave up before `limits.patience` had passed.
+ * 4. The system may ignore requests, which gives a warning.
+ * 5. The harness was overloaded or may have lost its broker, or a fault that the system does not tolerate came first.
+ * 6. The nodes were working through a backlog, which leaves the rule unchecked.
+ *
+ * `questions` counts the harness's own requests.
+ */
 function check(history: History, { everyNode }: Record<string, unknown>): Findings {
   const { patience = 0, spec } = history.header;
   const mayIgnoreRequests = everyNode === false || traitsOf(spec).toleratesErrors;

@@ -1,3 +1,14 @@
+/**
+ * After the last fault, a system may stay broken in three ways, and each violates `unrecovered`:
+ *
+ *     no node serves a kind of operation       an outage without `silentNode`
+ *     one node never replies to it             an outage with `silentNode`, unless nodes may ignore requests
+ *     it keeps failing for some keys           stuck keys
+ *
+ * Errors that may be regular refusals, such as "sold out", prove nothing (`mayBeDeclined`, `mayBeFull`). The calm phase is the part
+ * of the workload that follows the faults.
+ */
+
 import { hasConflictStatus } from '../../../src/history/conflict-statuses.js';
 import { isDefiniteError, isUnavailableCode } from '../../../src/history/error-codes.js';
 import type { History } from '../../../src/history/history.js';

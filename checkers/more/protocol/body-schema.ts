@@ -86,6 +86,11 @@ function compile(schema: object): ValidateFunction | string {
   }
 }
 
+/**
+ * Most bodies are valid, so two cheap tests come before Ajv, and can only say yes. `isCertainlyValid` interprets the schema, which
+ * saves compiling it for a few bodies. Once it is compiled, `matchesShape` tests the raw bytes, which saves parsing them. Ajv
+ * decides what they do not accept, and describes the problem.
+ */
 function createValidator(schema: object) {
   // A closed schema constrains fields that it does not name, so the envelope fields must be removed before validation.
   const isClosed = CLOSING_KEYWORDS.some((keyword) => Object.hasOwn(schema, keyword));

@@ -1,3 +1,13 @@
+/**
+ * A publication is a message or a local event from a program under test. One scan of them gives two results: violations of the
+ * contract, and defects. A defect names the message types or event kinds that other checkers can no longer trust, so that they do
+ * not draw conclusions from a body that they would misread.
+ *
+ *     a reply lacks a required field                     a violation and a defect (`noteDefect`)
+ *     a reply has a negative balance                     only a violation, because its meaning is clear
+ *     no reply has a field that the system file names    only a defect, because the file is wrong (`noteFileMistake`)
+ */
+
 import type { History } from '../../../src/history/history.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { type Checker, type Findings, safetyRules } from '../../base/checker.js';

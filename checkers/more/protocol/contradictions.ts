@@ -30,9 +30,11 @@ export function checkContradictoryReplies(findings: FindingsBuilder): void {
     if (request < 0 || !(isFinal[history.type[row]] || operationOf[row] >= 0)) continue;
     const before = first.get(request) ?? row;
     if (before < 0) continue;
+    // Most requests have one reply, so no body is parsed until there is a second.
     const [firstFacts, secondFacts] = [before, row].map((reply) =>
       before === row ? undefined : factsIn(history, history.body(reply), isPlainUpdate(history, operationOf[row])),
     );
+    // Later replies are compared with this one if it is the first, or if the earlier one stated nothing definite.
     if (!firstFacts?.size) first.set(request, row);
     const subject =
       firstFacts &&

@@ -54,6 +54,10 @@ function listRequestTypes({ answers, alsoAnswers }: MessageSpec): string[] {
   return answers === undefined ? [] : [...(Array.isArray(alsoAnswers) ? alsoAnswers : []), answers];
 }
 
+/**
+ * Rule `reply`. A reply must refer to a request that its sender received, be of a type that answers that request, and name the same
+ * transaction. `request` is the send event of the request, or -1 if `in_reply_to` was not matched with one.
+ */
 export function checkReplyReference(
   state: ProtocolState,
   row: number,

@@ -1,3 +1,12 @@
+/**
+ * A body can match its schema and still contradict the terms of its transfer, which are the accounts and the amount that the client
+ * requested. That has two possible causes. If the node reports wrongly what it did, the body is malformed. If it reports accurately
+ * that it did the wrong thing, the body must remain evidence for the checkers of the bank.
+ *
+ * Suppose that t1 moves money from a to b, and the legs of its reply name a and c. The reply is malformed, unless the nodes also
+ * report that they changed a and c for t1.
+ */
+
 import { formatAccount } from '../../../src/history/account-names.js';
 import type { History } from '../../../src/history/history.js';
 import { appendCompact } from '../../../src/support/collections.js';

@@ -1,3 +1,14 @@
+/**
+ * What can be compared depends on what the system shows, so `check` takes one of three paths:
+ *
+ *     an open bank, of which only the replies are known     the balances in the final reads
+ *     a user's system without versions or write sets        the results of its final reads, whatever they mean
+ *     a bank with versions or write sets                    the entries that each node applied, and then its dump
+ *
+ * All three also compare the blocks that nodes report. A dump is a node's final list of its accounts. An entry is a write, which is
+ * named by the node that accepted it (`by`) and a number (`seq`), or a block, whose `by` is empty and whose `seq` is its height.
+ */
+
 import { formatAccount } from '../../../src/history/account-names.js';
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';

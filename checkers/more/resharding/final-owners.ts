@@ -1,3 +1,13 @@
+/**
+ * A migration moves accounts from a source cluster to a target. A `group` is the index of a cluster, and a dump is a node's final
+ * list of its accounts. Two clusters that list an account, or none, are a violation. If one does, it must be the right one:
+ *
+ * - For a tracked account, the nodes report each move, so the owner is known.
+ * - For an untracked account they do not, and the owner follows from the outcomes of its migrations. If it starts in A, A → B
+ *   succeeded, and B → C has no known outcome, then B or C may list it. Which of them does shows whether B → C took effect, and all
+ *   untracked accounts of that migration must agree on that.
+ */
+
 import { formatAccount } from '../../../src/history/account-names.js';
 import type { History } from '../../../src/history/history.js';
 import { addIfAbsent } from '../../../src/support/collections.js';

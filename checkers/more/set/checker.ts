@@ -86,7 +86,12 @@ function check(history: History, { consistency }: Record<string, unknown>): Find
   return findings.done(counts);
 }
 
-/** Checks that the set converged, and returns its final reads. */
+/**
+ * Checks that the set converged, and returns its final reads.
+ *
+ * `hadTime` says whether the history shows that the system had time to converge. If it is `no`, and consistency is eventual, only
+ * the very last read can prove that an element is lost. Reads that merely differ are a violation only if it is `yes`.
+ */
 function checkFinalReads(
   set: WorkloadObject,
   index: ElementIndex,

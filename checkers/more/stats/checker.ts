@@ -36,6 +36,14 @@ const MIN_FAILED_COMPARISONS_IN_SEARCH = 200;
  */
 const MIN_UNDISTURBED_FAILURES = 10;
 
+/**
+ * A kind of operation that never succeeded is a violation only if nothing excuses that: chance, faults, slowness, followers that
+ * refuse, or an aborted run. The loop at the end tries those in order. For each kind, it has these counts:
+ *
+ *     declined       attempts that the system answered by refusing them, such as a failed compare-and-set
+ *     undisturbed    attempts that overlapped no fault
+ *     unexplained    undisturbed attempts that were not declined
+ */
 function check(history: History): Findings {
   const findings = createFindings(history);
   const { count, invoke, end, ending, name: nameOf, isHarness } = clientOperationsOf(history);

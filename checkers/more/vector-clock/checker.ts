@@ -207,6 +207,7 @@ function onOwnEvent(state: State, row: number): void {
   if (memberEvents?.has(row) === false) return;
   const offset = fields.scan(row) ? fields.offsets[0] : -1;
   if (offset >= 0 && reader.read(fields.bytes(), offset)) {
+    // A member that prints a send late shows the clock of its message, which may be behind what it has received since.
     const mayBeLate = isPrintedSend(history, row) && incarnations[p].known.some((n, k) => reader.counts[k] < n);
     if (mayBeLate) findings.unjudged(['own', 'too-little'], 'ambiguous', describeLateSend(history, row));
     else if (isNode) onClaim(state, row, p, isSend);

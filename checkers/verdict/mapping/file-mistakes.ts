@@ -58,6 +58,7 @@ function findUnreadSnapshotName({ checker, history, findings, check }: FailedChe
   if (unnamed.length === 0 || records.length === 0) return undefined;
   const textAt = (row: number, field: string) => JSON.stringify(history.body(row)[field]);
   const listFields = (row: number) => Object.keys(history.body(row)).filter((one) => !RECORD_FIELDS.includes(one));
+  // Try each field of a recording as the name. The other events must have a field with those values, and the check must then pass.
   for (const candidate of listFields(records[0])) {
     // A node records once for each snapshot.
     if (new Set(records.map((row) => `${nodeAt(history, row)} ${textAt(row, candidate)}`)).size < records.length)

@@ -62,6 +62,14 @@ function findLostValues(
   return isSignificant ? findIgnoredArgument(calls) : undefined;
 }
 
+/**
+ * The checker first runs on the history as it is. Then two kinds of mistake in the system file are looked for:
+ *
+ * 1. The operations do not fit the checker, as when "read" returns `val` and never `value`. The rules are then not checked.
+ * 2. The checker fails, but ignores a field that may matter, such as an argument `shelf` that selects the register. It runs again
+ *    with each possible meaning of such fields. If the violations disappear under a plausible one, the rules are not checked. Under
+ *    an implausible one, the violations stand and get a note.
+ */
 function checkWithKnownFields(
   checker: Checker,
   options: CheckRequest['options'],

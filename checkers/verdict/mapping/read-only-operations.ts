@@ -67,6 +67,10 @@ function createSetComparison(adds: readonly MappedCall[]) {
   };
 }
 
+/**
+ * The adds that overlap two reads bound the difference between them. The counter is `changed` if the difference is out of those
+ * bounds, and `unchanged` if it is exactly their sum. A counter at 0 shows nothing, because a reset would leave it there.
+ */
 function createCounterComparison(adds: readonly MappedCall[]) {
   return (before: MappedCall, after: MappedCall): Comparison => {
     const during = adds.filter((add) => overlaps(add, before, after));

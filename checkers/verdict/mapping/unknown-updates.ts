@@ -22,7 +22,12 @@ const CHECKS_OF_BALANCES = [
 /** The harness's own requests, which a system file may list to give them a weight. */
 const BUILT_IN_READS = ['journal', 'dump', 'outcome'];
 
-/** Leaves a check of a ledger undecided if a client has sent an update without a meaning, or a refusal may have been misread. */
+/**
+ * Leaves a check of a ledger undecided if a client has sent an update without a meaning, or a refusal may have been misread.
+ *
+ * An unknown update is an operation of the system file that no check knows and that is not read-only, such as `payInterest`. If a
+ * client sent one to a ledger, the check does not even run. One in `given`, the scenario's setup, matters only if the check fails.
+ */
 export function checkWithKnownUpdates(checker: Checker, history: History, check: () => Findings): Findings {
   const { spec, accounts } = history.header;
   const explainsReads = CHECKS_OF_BALANCES.includes(checker.name) || isSessionCheck(spec, checker.name);

@@ -1,3 +1,13 @@
+/**
+ * A checker reads only the fields that it knows by name. If a user's system has others, a correct history can look wrong:
+ *
+ *     write {shelf: "a", value: 1}, write {shelf: "b", value: 2}, read {shelf: "a"} returns 1
+ *
+ * A checker that ignores `shelf` sees one register and a stale read. This file guesses what such fields may mean, and builds a view
+ * of the history for each guess, here one in which `shelf` is the `key`. The caller checks those views, to learn whether a guess
+ * explains the violation.
+ */
+
 import type { History } from '../../../src/history/history.js';
 import { parseExactJson } from '../../../src/history/json/exact-json.js';
 import { operationMeaningOf, ownNameAt } from '../../../src/history/meaning.js';

@@ -1,3 +1,15 @@
+/**
+ * Turns the verdicts of the checks into obligations of the run. A pass meets one, and a failure violates it. The cases here are
+ * about an unknown verdict, whose weight depends on who asked for the check:
+ *
+ *     named      the scenario or a flag asks for it      the obligation stays open, so the run is undecided
+ *     listed     the system file lists it                the same, unless another run of the search or suite may decide it
+ *     neither    it runs by default                      usually a note, but open if the evidence was bad or its budget ran out
+ *
+ * `optional: true` makes it a note, and `--black-box` excuses a check that lacks only local events. An obligation's `cause` tells a
+ * search whether other runs can make up for it. A kept scenario is a failure that was saved as a regression test.
+ */
+
 import type { History } from '../../../src/history/history.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
@@ -76,6 +88,7 @@ function requireVerdict(facts: RunFacts, check: CheckResult): Obligation {
     });
   // The requests that timed out may also hide a hang.
   if (hasCode('long-queue') && !request.optional) return obligation.open(why, { required: true, group });
+  // A reason without a standard remedy means that local events are missing.
   const lacksEvents = isNamed
     ? reason === 'unsupported' || reason === 'bad-evidence'
     : coverage.unjudged.some((one) => one.reason !== 'vacuous' && REMEDY_BY_REASON[one.reason] === undefined);

@@ -68,6 +68,10 @@ function requireAcceptedStatus(facts: RunFacts): Obligation[] {
   });
 }
 
+/**
+ * A miss is a read that finds nothing. If it comes back as an error such as "not found", linearizability skips it, and cannot see
+ * that a written value was lost. So the system file must say whether that reply means "no value" or a refusal.
+ */
 function requireMappedMisses({ history, checks }: RunFacts): Obligation[] {
   const request = checks.find(({ checker }) => checker === 'linearizability')?.request;
   const sourceOf = (name: unknown) => history.header.spec.definedAt?.[`operations.${name}`];

@@ -1,3 +1,12 @@
+/**
+ * A run may end with signs of a problem that no checker has looked at: final reads that differ, a replica that returns only errors,
+ * or a failed assertion in a member's output. None of them violates a rule, but a pass would be misleading. So each becomes an
+ * obligation. An `open` one that is required leaves the run undecided, and a `note` or an `excused` one only appears in the report.
+ *
+ * The final state is not examined after a fault that the system does not tolerate. `isSelection` means that the user asked about
+ * some checks alone, and not about the scenario.
+ */
+
 import { ERROR_CODES, isFinalAnswerCode, isUnavailableCode } from '../../../src/history/error-codes.js';
 import { findFaultKind } from '../../../src/history/fault-kinds.js';
 import type { History } from '../../../src/history/history.js';
@@ -247,6 +256,7 @@ function requireAvailableData(history: History): Obligation[] {
   const lastServed = new Map(calm.filter(isServed).map((i) => [`${at[i]} ${args(i).do}`, i]));
   const found = new Map<boolean, Obligation>();
   for (const [subject, operations] of Map.groupBy(calm, subjectOf)) {
+    // Take the failures since the last success. One counts only if its node later served the same kind of operation.
     const failed = operations.slice(operations.findLastIndex(isServed) + 1);
     const refused = failed.filter(
       (i) => errors.has(i) && !isSentElsewhere(history, i) && lastServed.get(`${at[i]} ${args(i).do}`)! > i,

@@ -1,3 +1,16 @@
+/**
+ * A run says nothing about a fault that did not happen. A fault fires when its trigger occurs, and hits if it then touches
+ * something. A delay that begins at 2 s has fired, but it has hit only if it delayed a message. For the user's own faults:
+ *
+ *     it never fired                                              the run is undecided
+ *     it hit nothing, and could not have (it is futile)           the run is undecided
+ *     it is an operator's step, and had no effect                 the run is undecided
+ *     it hit nothing otherwise                                    a note, but in a simulation some entry of `faults` must hit
+ *
+ * `optional: true` waives these. A generated scenario was not written for this program, so its faults need not fire. The exception
+ * is a kept one, which is a failure that was saved as a regression test.
+ */
+
 import { INVARIANT_KINDS } from '../../../src/history/event.js';
 import type { FaultTarget } from '../../../src/history/fault-kind-row.js';
 import { findFaultKind } from '../../../src/history/fault-kinds.js';

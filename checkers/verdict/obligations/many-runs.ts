@@ -56,6 +56,14 @@ const MIN_RUNS_FOR_SHARE = 10;
 
 export const isAboutFaults = ({ kind }: Pick<Obligation, 'kind'>) => kind === 'fault' || kind === 'fault-effect';
 
+/**
+ * An obligation that leaves the run undecided has a `cause`, which says what other runs can do about it:
+ *
+ *     chance        a fault never fired            partial: enough if another run meets it
+ *     timing        a node was still recovering    starved
+ *     starvation    no operation succeeded         starved if the faults are generated, and otherwise unknown
+ *     defect        an event was malformed         unknown
+ */
 export function weighRun(
   { obligations: given = [], checks, exercise }: CheckedRun,
   origin: RunOrigin = {},

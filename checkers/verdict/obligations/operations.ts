@@ -146,6 +146,15 @@ function requireEffects(facts: RunFacts): Obligation[] {
   return kinds.map((counts) => requireEffect(facts, counts));
 }
 
+/**
+ * Each kind of operation must take effect at least once, or the checks have seen nothing of it. If one never does, the run is
+ * undecided in two cases, and otherwise gets a note:
+ *
+ * - The checks were blind to it (`blindsChecks`). In a scenario, it was tried often, or no operation at all took effect.
+ * - It was tried only a few times, but failed in a way that neither a fault nor the data explains.
+ *
+ * An attempt is `declined` if the system answered with a refusal, such as for insufficient funds.
+ */
 function requireEffect({ history, exercise, author, isSelection }: RunFacts, counts: KindExercise): Obligation {
   const { kind, invoked, tookEffect, declined, failed } = counts;
   const name = kind.endsWith(BETWEEN_CLUSTERS)

@@ -72,6 +72,17 @@ function requireInheritedChecks({ history, promises, checks, isSelection }: RunF
   return [obligate('property', 'the inherited checks run', source, required).open(why, { cause: 'defect' })];
 }
 
+/**
+ * A property is a sentence that the system guarantees (`says`), with the `rules` that check it and the operations that exercise it
+ * (`by`). It may need an earlier operation of the same session (`after`), as read-your-writes needs a write before the read.
+ *
+ *     it was exercised, and its rules were checked     met
+ *     it was exercised, but a rule was not checked     open, unless a broken precondition or --black-box excuses that
+ *     its operations were tried, and none succeeded    open, unless the scenario or the property allows for that
+ *     its operations were never tried                  a note
+ *
+ * Returns undefined if the property does not apply to this run, or if one of its checks has failed.
+ */
 function requireProperty(
   facts: RunFacts,
   { property, attempted, refused, isExercised, hasRawReply }: ReturnType<typeof countAttempts>[number],

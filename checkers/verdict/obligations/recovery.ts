@@ -69,7 +69,13 @@ function wasLeftToFollowers(history: History, { lastSuccess, attempts }: Lasting
   );
 }
 
-/** An outage violates `progress` only if the scenario says how long a recovery may take. */
+/**
+ * An outage violates `progress` only if the scenario says how long a recovery may take.
+ *
+ * Otherwise it can still leave the run undecided. An outage here is a kind of operation whose last attempts all failed. A few such
+ * failures may be an election, so it counts only if it is notable, by its attempts and its duration, or unprovoked, with many
+ * attempts in a run without faults. The outage of a single node (`silentNode`) is left to serving.ts.
+ */
 function requireLastingService(history: History): Obligation {
   const obligation = obligate('recovery', 'operations keep succeeding', operationSourceOf(history));
   const { invoke, ending, at } = clientOperationsOf(history);

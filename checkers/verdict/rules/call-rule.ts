@@ -62,6 +62,10 @@ function attempt(rule: UserRule, ...parameters: unknown[]): RuleFailure | undefi
 /**
  * Whether a returned value reports a failure: it has `false`, an error, or a text that the rule has made up. An arrow function
  * may also return something by accident, such as a part of its input or an object of an assertion library.
+ *
+ * So a value counts only if it does not come from the input. `(op) => op.result.status` may return "sold out", which is no
+ * complaint. `(op) => op.result.seat > 0 || 'no seat'` may return "no seat", which is one. `key` is the field under which `value`
+ * was found.
  */
 function isComplaint(value: unknown, input: unknown, key = '', depth = 0): boolean {
   if (value === false) return depth === 0 || Number.isInteger(Number(key)) || !hasEntry(input, false, key);

@@ -133,7 +133,12 @@ function findLastLookup(rule: UserRule, input: RuleInput): Clue[] {
 /** From this score on, a value is no coincidence. */
 const CERTAIN = 2;
 
-/** Returns a function that rates how likely a field of an operation names the subject of the violation. */
+/**
+ * Returns a function that rates how likely a field of an operation names the subject of the violation.
+ *
+ * A field scores 3 if the assertion's message mentions its value, 2 if that is among the clues from the wrong results, and 1 if it
+ * is an argument of the failing read. These add up. With the message "hat is oversold", `item: "hat"` scores at least 3.
+ */
 function createScorer(
   message: string,
   clues: readonly Clue[],

@@ -27,6 +27,8 @@ export function checkPrintedClocks(history: History): Findings {
   const lines = readClockLines(history);
   const styles = listClockStyles(lines);
   const style = styles.find((one) => findClockProblems(lines, one, ticks).length === 0);
+  // `styles[0]` takes every line at face value, and `style` is the first one that fits. A plain counter, which `mayLackMax` looks
+  // for, ticks for each event but never takes the maximum with a message's timestamp.
   const mismatch = findUnsentReceipt(history);
   if (mismatch !== undefined) findings.unjudged('receive', 'bad-evidence', mismatch);
   else if (style === undefined) reportProblems(findings, lines, findClockProblems(lines, styles[0], ticks));
@@ -59,6 +61,10 @@ const listCitedLines = ({ line, cause, isReceived }: ClockProblem) => [
 const describeProblem = (problem: ClockProblem) =>
   `${listCitedLines(problem).map(describeLine).join(', then ')}. Expected at least ${problem.min}.`;
 
+/**
+ * `problems` were found by taking the lines at face value. One can be a violation only if all its lines come from the event file,
+ * whose values are exact. If none is, this looks for ignored clocks instead, and without those it leaves the rules unchecked.
+ */
 function reportProblems(findings: FindingsBuilder, lines: readonly ClockLine[], problems: ClockProblem[]): void {
   const exact = problems.filter((problem) => listCitedLines(problem).every(({ isPrinted }) => !isPrinted));
   const doubt = findMessageClocksInReceipts(findings.history);

@@ -1,3 +1,13 @@
+/**
+ * Prepares the lines that members print for the check of their Lamport clocks. A line may be printed well after its action:
+ *
+ *     stamp the message with 5, sleep 3 s, send it and print "send 5"
+ *
+ * Other threads may advance the clock during the sleep, so that the line seems to go back. This file therefore notes how late each
+ * send may have been printed, and what else its member did nearby. It also pairs receipts with sends, and groups the sends of a
+ * broadcast, which share one tick.
+ */
+
 import type { History } from '../../../../src/history/history.js';
 import { firstAbove, sum } from '../../../../src/support/numbers.js';
 import { requestsByServerOf } from '../../../evidence/availability/node-answers.js';
@@ -66,6 +76,7 @@ export function readClockLines(history: History): ClockLine[] {
   return all;
 }
 
+/** Whether the line may have a tick of its own. Of a broadcast, only the first line does. */
 export const isTick = (line: ClockLine): boolean => line.kind !== 'send' || line === line.broadcast[0];
 export const hasClock = ({ clock }: ClockLine): boolean => !Number.isNaN(clock);
 
@@ -81,6 +92,7 @@ function pairByClock(lines: readonly ClockLine[]): void {
   for (const { send, time } of lines) if (send !== undefined) send.followsReceipt ||= time < send.time;
 }
 
+/** Sets `previous`, `sameClock` and `broadcast`. Sends of one type and clock are a broadcast while each can have another receiver. */
 function relateLines({ header: { spec, nodes } }: History, own: readonly ClockLine[]): void {
   const byClock = Map.groupBy(own, ({ clock }) => clock);
   const broadcasts = new Map<string, ClockLine[]>();

@@ -86,9 +86,17 @@ function listTrueKeys<Key extends string>(conditions: Record<Key, boolean>): Key
   return (Object.keys(conditions) as Key[]).filter((key) => conditions[key]);
 }
 
-/** Whether a plain counter could have printed the lines, although a message was ahead of it. Most styles would excuse one. */
+/**
+ * Whether a plain counter could have printed the lines, although a message was ahead of it. Most styles would excuse one.
+ *
+ * A plain counter ticks for each line and request, but never takes the maximum with a timestamp. So its value cannot exceed the
+ * number of those so far. A member that has only three lines and one request, but shows 9, has jumped, and is no plain counter. If
+ * no member ever jumps, although some message was ahead of its receiver's count, the lines do not show that the program merges
+ * clocks.
+ */
 export function mayLackMax(lines: readonly ClockLine[], { send, recv, hasRaces }: ClockStyle): boolean {
   const isQuoted = mayQuoteSends(lines.filter((line) => line.send && hasClock(line)));
+  // A kind of line that ever shows 0 is printed before its increment.
   const early = new Set(lines.filter(({ clock }) => clock === 0).map(({ kind }) => kind));
   // Each receipt then shows its own merge.
   if (recv === 'after' && send !== 'current' && !hasRaces && !isQuoted && !early.has('send')) return false;
