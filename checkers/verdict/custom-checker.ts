@@ -15,8 +15,20 @@ import { isBuiltInChecker } from '../registry.js';
 import { looksLikeRules, mergeExportedRules, parseRules, toRuleId } from './rules/parse-rules.js';
 import { createRulesChecker } from './rules/rules-checker.js';
 
+/** The fields that `adaptCustomChecker` passes on. The others are for built-in checkers only. */
+type CustomField =
+  | 'name'
+  | 'says'
+  | 'rules'
+  | 'needs'
+  | 'evidence'
+  | 'mayAssumeEvents'
+  | 'acceptsFinalReads'
+  | 'findReadRows'
+  | 'assertsOnRefusals';
+
 /** A checker written by a user. Unlike a built-in checker, it may omit the `steps` and `vantage` of a violation. */
-export interface CustomChecker extends Omit<Checker, 'check' | 'methods' | 'options'> {
+export interface CustomChecker extends Pick<Checker, CustomField> {
   check(history: History, options: Record<string, unknown>, budget?: TimeBudget): CustomFindings;
 }
 
