@@ -3,7 +3,7 @@ import { type Checker, checkByMethods, type Findings, type Method, safetyRules }
 import { unsupportedFindings } from '../base/findings.js';
 import { checkLedgerCausality } from '../engines/bank/causality/check.js';
 import { checkStore, isStoreHistory } from '../engines/stores/check.js';
-import { isOpenBank } from '../evidence/calls/operation-fields.js';
+import { isOpenBank } from '../evidence/calls/open-bank.js';
 import { checkDeliveryOrder } from './delivery-order.js';
 
 /** The methods of `causal-order`. `causal-delivery` has only the last, for any declared order. */

@@ -12,7 +12,7 @@ import {
 } from '../../src/support/exact-numbers.js';
 import { type Explanation, nameLikelyCause, step } from '../base/findings.js';
 import { isBalanceMap } from '../evidence/bank/calls.js';
-import { isReadOfAll } from '../evidence/calls/operation-fields.js';
+import { isReadOfAll } from '../evidence/calls/open-bank.js';
 import { clientOperationsOf, ENDED_OK } from '../evidence/calls/operations.js';
 import type { MoneyContext } from './context.js';
 

@@ -1,7 +1,7 @@
 import { type Checker, checkByMethods, type Method, safetyRules } from '../base/checker.js';
 import { checkBankFreshness } from '../engines/bank/freshness.js';
 import { checkStore, isStoreHistory } from '../engines/stores/check.js';
-import { isOpenBank } from '../evidence/calls/operation-fields.js';
+import { isOpenBank } from '../evidence/calls/open-bank.js';
 import { checkOwnWrites } from './own-writes.js';
 
 const METHODS: readonly Method[] = [

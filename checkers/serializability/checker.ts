@@ -5,7 +5,7 @@ import { type Checker, checkByMethods, type Findings, type Method, type TimeBudg
 import { uncheckedFindings, unsupportedFindings } from '../base/findings.js';
 import { ANOMALY_DESCRIPTIONS } from '../engines/transactions/anomalies.js';
 import { LEVEL_ALIASES, SELECTABLE_LEVELS, type SelectableLevel } from '../engines/transactions/levels.js';
-import { isOpenBank } from '../evidence/calls/operation-fields.js';
+import { isOpenBank } from '../evidence/calls/open-bank.js';
 import { describeMismatchedReply } from '../evidence/calls/transaction-replies.js';
 import { checkOpenBankIsolation } from './open-bank.js';
 import { checkRegisters, mayHaveRegisters } from './registers.js';

@@ -18,7 +18,7 @@ import { findMovements } from '../engines/bank/subsets.js';
 import { limitsOf, listReadsOfTransfers, type OpenBank, openBankOf, type ReadCall } from '../evidence/bank/calls.js';
 import { callStep, formatCallResult } from '../evidence/bank/format.js';
 import { areStampsConfirmed } from '../evidence/bank/order-evidence.js';
-import { isOpenBank } from '../evidence/calls/operation-fields.js';
+import { isOpenBank } from '../evidence/calls/open-bank.js';
 
 const RULE = 'torn-read';
 const SUBSET_STEPS = 1e7;

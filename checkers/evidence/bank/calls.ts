@@ -19,7 +19,7 @@ import {
   subtractExact,
 } from '../../../src/support/exact-numbers.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
-import { isReadOfAll } from '../calls/operation-fields.js';
+import { isReadOfAll } from '../calls/open-bank.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../calls/operations.js';
 import { clientRepliesOf, isDefiniteErrorReply, lastRepliesOf, type ObservedReply } from '../calls/replies.js';
 import { rowsOfKind } from '../events/event-index.js';

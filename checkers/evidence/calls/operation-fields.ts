@@ -1,5 +1,4 @@
-import type { CheckRequest, Header } from '../../../src/history/header.js';
-import { traitsOf } from '../../../src/history/traits.js';
+import type { CheckRequest } from '../../../src/history/header.js';
 
 /** The fields of an operation that a checker reads. Besides these, any operation may have the argument `key`. */
 export interface OperationFields {
@@ -42,14 +41,4 @@ export function operationsReadBy({
   const [table, key] =
     name === 'linearizability' ? [OPERATIONS_BY_MODEL, String(options.model)] : [OPERATIONS_BY_CHECK, name];
   return new Map(Object.hasOwn(table, key) ? Object.entries(table[key]) : []);
-}
-
-/** Whether the history is of `system: bank`, or of a system file with accounts. Only its replies to clients are known. */
-export function isOpenBank({ spec }: Pick<Header, 'spec'>): boolean {
-  return !traitsOf(spec).prescribesProtocol && spec.totals !== undefined;
-}
-
-/** Whether an operation returns all balances. */
-export function isReadOfAll({ totals }: Header['spec'], name: unknown): boolean {
-  return name === 'balances' || name === totals?.read;
 }

@@ -1,8 +1,8 @@
 import type { History } from '../../../src/history/history.js';
 import { inCheckWords } from '../../../src/history/meaning-view.js';
 import { openBankOf } from '../bank/calls.js';
+import { isOpenBank } from '../calls/open-bank.js';
 import { operationEffectsOf, TOOK_EFFECT, UNANSWERED } from '../calls/operation-effects.js';
-import { isOpenBank } from '../calls/operation-fields.js';
 import { clientOperationsOf } from '../calls/operations.js';
 import { runMilestonesOf } from '../events/incarnations.js';
 import { finalReadsOf, hasEndedUnsettled } from '../replicas/final-reads.js';

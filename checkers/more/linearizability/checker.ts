@@ -4,7 +4,7 @@ import { traitsOf } from '../../../src/history/traits.js';
 import { type Checker, checkByMethods, type Findings, type Method, safetyRules } from '../../base/checker.js';
 import { unsupportedFindings } from '../../base/findings.js';
 import { checkOpenBankOrder } from '../../engines/bank/linearization/check.js';
-import { isOpenBank } from '../../evidence/calls/operation-fields.js';
+import { isOpenBank } from '../../evidence/calls/open-bank.js';
 import { checkBankOperations } from './bank.js';
 import { checkMultiRegister } from './multi-register.js';
 import { checkImportedObjects, checkRecordedObjects } from './objects.js';

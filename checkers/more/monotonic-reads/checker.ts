@@ -12,7 +12,7 @@ import {
   sessionNodeOf,
 } from '../../engines/versions/findings.js';
 import { lastStepObserving, sessionAnalysisOf } from '../../engines/versions/log.js';
-import { isOpenBank } from '../../evidence/calls/operation-fields.js';
+import { isOpenBank } from '../../evidence/calls/open-bank.js';
 
 const METHODS: readonly Method[] = [
   {

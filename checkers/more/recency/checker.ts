@@ -6,7 +6,7 @@ import { checkBankFreshness } from '../../engines/bank/freshness.js';
 import { explainStaleRead } from '../../engines/paxos/explain-stale-read.js';
 import { formatSessionResult, sessionClientOf, sessionNodeOf } from '../../engines/versions/findings.js';
 import { type SessionAnalysis, sessionAnalysisOf } from '../../engines/versions/log.js';
-import { isOpenBank } from '../../evidence/calls/operation-fields.js';
+import { isOpenBank } from '../../evidence/calls/open-bank.js';
 import { clientOperationsOf } from '../../evidence/calls/operations.js';
 import type { SessionStep } from '../../evidence/versions/steps.js';
 

@@ -25,7 +25,7 @@ import {
   reportedPostingsOf,
 } from '../../evidence/bank/postings.js';
 import { formatTransferRequest, transferRequestsOf } from '../../evidence/bank/transfer-requests.js';
-import { isOpenBank } from '../../evidence/calls/operation-fields.js';
+import { isOpenBank } from '../../evidence/calls/open-bank.js';
 import { clientOperationsOf, ENDED_OK } from '../../evidence/calls/operations.js';
 import { formatIncarnation, liveNodesOf, nodeAt, runMilestonesOf } from '../../evidence/events/incarnations.js';
 import { faultImpactOf } from '../../evidence/faults/fault-impact.js';

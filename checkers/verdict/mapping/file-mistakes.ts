@@ -2,7 +2,7 @@ import type { History } from '../../../src/history/history.js';
 import { inOwnWords, isSessionCheck, ownNameAt } from '../../../src/history/meaning.js';
 import { readSessionToken } from '../../../src/history/meaning-results.js';
 import type { Checker, Findings } from '../../base/checker.js';
-import { isOpenBank } from '../../evidence/calls/operation-fields.js';
+import { isOpenBank } from '../../evidence/calls/open-bank.js';
 import { clientOperationsOf } from '../../evidence/calls/operations.js';
 import { clientRepliesOf } from '../../evidence/calls/replies.js';
 import { rowsOfKind } from '../../evidence/events/event-index.js';

@@ -4,7 +4,8 @@ import { isSessionCheck } from '../../../src/history/meaning.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import type { Checker, Findings } from '../../base/checker.js';
 import { blameSystemFile, endSentence, unsupportedFindings } from '../../base/findings.js';
-import { isOpenBank, operationsReadBy, STORE_OPERATION_FIELDS } from '../../evidence/calls/operation-fields.js';
+import { isOpenBank } from '../../evidence/calls/open-bank.js';
+import { operationsReadBy, STORE_OPERATION_FIELDS } from '../../evidence/calls/operation-fields.js';
 import { findFileMistake } from './file-mistakes.js';
 import {
   describeOpaqueSetup,

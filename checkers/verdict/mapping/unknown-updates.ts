@@ -6,7 +6,7 @@ import { isUpdateIn } from '../../../src/history/updates.js';
 import type { Checker, Findings } from '../../base/checker.js';
 import { blameSystemFile } from '../../base/findings.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
-import { isOpenBank } from '../../evidence/calls/operation-fields.js';
+import { isOpenBank } from '../../evidence/calls/open-bank.js';
 import { clientOperationsOf, ENDED_FAIL } from '../../evidence/calls/operations.js';
 import { findUnreadRefusal } from './unread-refusals.js';
 

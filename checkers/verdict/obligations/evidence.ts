@@ -21,7 +21,7 @@ import { type Obligation, obligate } from '../../base/obligation.js';
 import { isSentElsewhere } from '../../evidence/availability/node-answers.js';
 import { MIN_RECOVERY_ATTEMPTS } from '../../evidence/availability/thresholds.js';
 import { lastErrorsOf } from '../../evidence/calls/last-errors.js';
-import { isOpenBank } from '../../evidence/calls/operation-fields.js';
+import { isOpenBank } from '../../evidence/calls/open-bank.js';
 import { clientOperationsOf, ENDED_OK } from '../../evidence/calls/operations.js';
 import { faultImpactOf, faultInstancesOf } from '../../evidence/faults/fault-impact.js';
 import { findUntoleratedFault } from '../../evidence/faults/preconditions.js';

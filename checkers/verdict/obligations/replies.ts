@@ -14,8 +14,9 @@ import { isLeaderKnown, requestsByKindOf, requestsByNodeOf } from '../../evidenc
 import { MIN_ATTEMPTS, MIN_FAILURES_IN_A_ROW, MIN_RECOVERY_ATTEMPTS } from '../../evidence/availability/thresholds.js';
 import { updateKindsOf } from '../../evidence/bank/updates.js';
 import { classifyReply, isException } from '../../evidence/calls/classify-reply.js';
+import { isOpenBank } from '../../evidence/calls/open-bank.js';
 import { operationClassesOf } from '../../evidence/calls/operation-classes.js';
-import { isOpenBank, operationsReadBy } from '../../evidence/calls/operation-fields.js';
+import { operationsReadBy } from '../../evidence/calls/operation-fields.js';
 import { isExpected } from '../../evidence/calls/operation-steps.js';
 import { clientOperationsOf, ENDED_INFO, ENDED_OK } from '../../evidence/calls/operations.js';
 import { clientRepliesOf, type ObservedReply } from '../../evidence/calls/replies.js';

@@ -27,7 +27,7 @@ import { createFindings } from '../../../base/findings.js';
 import { oncePerHistory } from '../../../base/once-per-history.js';
 import { openBankOf } from '../../../evidence/bank/calls.js';
 import { formatCallResult } from '../../../evidence/bank/format.js';
-import { isOpenBank } from '../../../evidence/calls/operation-fields.js';
+import { isOpenBank } from '../../../evidence/calls/open-bank.js';
 import { describeMissedLag } from '../../../evidence/versions/lag.js';
 import { CLIENT_RULES } from '../../stores/anomalies.js';
 import { explainUnexplainedRead } from './explain.js';
