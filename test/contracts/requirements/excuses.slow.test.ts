@@ -1,13 +1,16 @@
 /** What `conform` excuses: the expectation of a `should`, and the lines of a baseline. */
 
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { SYSTEMS } from '../../../src/banks/registry.js';
+import { requirementsOf } from '../../../src/system/requirements.js';
 import { runCli } from '../../support/cli/run-cli.js';
-import { writeBuggyExample } from '../../support/systems/requirement-bugs.js';
+import { skipConfirmations } from '../../support/run/skip-confirmations.js';
+import { selectBuggyExample } from '../../support/systems/requirement-bugs.js';
 import { BANK_REQUIREMENT_BUGS } from '../bank/requirement-bugs.js';
-import { PAXOS_REQUIREMENT_BUGS } from '../paxos-bank/requirement-bugs.js';
-import { SHARD_REQUIREMENT_BUGS } from '../shard-bank/requirement-bugs.js';
+
+skipConfirmations();
 
 const folder = mkdtempSync(join(tmpdir(), 'touchstone-excuses-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -15,11 +18,10 @@ const pathOf = (name: string) => join(folder, name);
 const read = (name: string) => readFileSync(pathOf(name), 'utf8');
 const SCOPE = ['--sim', '--seeds', '1', '--jobs', '1', '--no-shrink', '--out', folder];
 
-/** Tests the JavaScript example of a bank with a change. */
-function conform(system: string, diff: string, only: string, ...flags: string[]) {
-  const node = ['--node', `node ${writeBuggyExample(system, diff, folder)}`];
-  const transport = system === 'bank' ? ['--transport', 'stdio'] : [];
-  const args = ['conform', system, ...node, ...transport, ...SCOPE, '--only', only, ...flags];
+/** Tests the JavaScript example of `bank` with a change. */
+function conform(diff: string, only: string, ...flags: string[]) {
+  const node = ['--node', `node ${selectBuggyExample('bank', diff, folder)}`, '--transport', 'stdio'];
+  const args = ['conform', 'bank', ...node, ...SCOPE, '--only', only, ...flags];
   return runCli(args, { env: { GITHUB_ACTIONS: 'true' } });
 }
 
@@ -27,24 +29,27 @@ const changeBank = (from: string, to: string) => `\nbank/javascript/node.mjs\n-$
 const NO_SUCH_ACCOUNT = "return { type: 'error', code: 20, text: 'no such account' };";
 
 test.each([
-  ['bank', 'any-size', changeBank('primary = init.node_ids[0];', "primary = id.startsWith('n1') ? id : 'n1';")],
-  ['bank', 'overdraft-allowed', Object(BANK_REQUIREMENT_BUGS['overdraft-allowed']).diff],
-  ['paxos-bank', 'forward-once', Object(PAXOS_REQUIREMENT_BUGS['forward-once']).diff],
-  ['shard-bank', 'torn-log', Object(SHARD_REQUIREMENT_BUGS['torn-log']).diff],
-])('a node of %s that breaks %s fails', async (system, requirement, diff) => {
-  const { code, out } = await conform(system, diff, requirement);
+  ['bank', 'any-size'],
+  ['paxos-bank', 'forward-once'],
+  ['shard-bank', 'torn-log'],
+])('in %s, %s is a must', (system, name) => {
+  expect(requirementsOf(SYSTEMS[system])).toContainEqual(expect.objectContaining({ name, level: 'must' }));
+});
+
+test('a node that breaks a must fails', async () => {
+  const { code, out } = await conform(Object(BANK_REQUIREMENT_BUGS['overdraft-allowed']).diff, 'overdraft-allowed');
   expect([code, out]).toEqual([1, expect.not.stringMatching(/gave a warning|no run completed/i)]);
 });
 
 test('the starter of a bank allows an overdraft with negativeBalances', async () => {
-  expect((await conform('bank', changeBank(NO_SUCH_ACCOUNT, NO_SUCH_ACCOUNT), 'overdraft-allowed')).code).toBe(0);
+  expect((await conform(changeBank(NO_SUCH_ACCOUNT, NO_SUCH_ACCOUNT), 'overdraft-allowed')).code).toBe(0);
 });
 
 describe('in the scenario of a should', () => {
   test('a violation fails in every format, and the missed expectation beside it only warns', async () => {
     const diff = changeBank(NO_SUCH_ACCOUNT, "return balances.a1--, { type: 'error', code: 12 };");
     const files = ['--junit', pathOf('a.xml'), '--badge', pathOf('a.svg')];
-    const { code, out, err } = await conform('bank', diff, 'invalid-request-code', '--json', ...files);
+    const { code, out, err } = await conform(diff, 'invalid-request-code', '--json', ...files);
     const { runs, conformance } = JSON.parse(out);
     expect([code, runs[0].verdict, conformance.scenarios.warned]).toEqual([1, 'fail', undefined]);
     expect(conformance.requirements).toContainEqual(expect.objectContaining({ name: 'atomic-read', status: 'broken' }));
@@ -57,7 +62,7 @@ describe('in the scenario of a should', () => {
   test('an undecided run stays undecided', async () => {
     const unavailable = "{ type: 'error', code: 11 }";
     const diff = changeBank('function execute(request) {', `function execute(request) { return ${unavailable};`);
-    const { code, out } = await conform('bank', diff, 'invalid-request-code');
+    const { code, out } = await conform(diff, 'invalid-request-code');
     expect([code, out]).toEqual([3, expect.stringMatching(/1 {2}unknown/)]);
   });
 });
@@ -65,7 +70,7 @@ describe('in the scenario of a should', () => {
 describe('a baseline', () => {
   const diff = Object(BANK_REQUIREMENT_BUGS['invalid-request']).diff;
   const withBaseline = (name: string, ...flags: string[]) =>
-    conform('bank', diff, 'reference-must-accounts', '--baseline', pathOf(name), ...flags);
+    conform(diff, 'reference-must-accounts', '--baseline', pathOf(name), ...flags);
 
   test('is not written unless that is requested', async () => {
     const { code, out } = await withBaseline('missing.txt');
@@ -99,14 +104,13 @@ describe('a baseline', () => {
       },
     };`;
     writeFileSync(pathOf('seeds.cjs'), checker);
-    writeFileSync(
-      pathOf('system.yaml'),
-      '{name: own, extends: mutex-ledger, scenarios: own, checks: [default, ./seeds.cjs]}',
-    );
-    mkdirSync(pathOf('own'));
-    writeFileSync(pathOf('own/a.yaml'), '{system: ../system.yaml, workload: {operations: 20}}');
+    const system = `module.exports = {
+      name: 'own', operations: {ping: {}}, nodeCounts: [1], tolerates: {}, checks: ['./seeds.cjs'],
+      program: (node) => ({ping: (request) => node.reply(request, {type: 'ping_ok'})}),
+    };`;
+    writeFileSync(pathOf('system.cjs'), system);
     const flags = [...SCOPE, '--baseline', pathOf('search.txt'), '--junit', pathOf('b.xml')];
-    const search = (...more: string[]) => runCli(['conform', pathOf('system.yaml'), ...flags, ...more]);
+    const search = (...more: string[]) => runCli(['conform', pathOf('system.cjs'), ...flags, ...more]);
     expect((await search('--update-baseline')).code).toBe(0);
     expect([(await search()).code, read('b.xml')]).toEqual([0, expect.stringContaining('failures="0" errors="0"')]);
     const line = 'generated search: seeds/late\n';

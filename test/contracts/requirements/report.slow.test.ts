@@ -5,8 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
-import { writeBuggyExample } from '../../support/systems/requirement-bugs.js';
+import { skipConfirmations } from '../../support/run/skip-confirmations.js';
+import { selectBuggyExample } from '../../support/systems/requirement-bugs.js';
 import { LEDGER_REQUIREMENT_BUGS } from '../mutex-ledger/requirement-bugs.js';
+
+skipConfirmations();
 
 const folder = mkdtempSync(join(tmpdir(), 'touchstone-requirements-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -19,7 +22,7 @@ function conform(requirement: string, ...flags: string[]) {
 }
 
 function conformWith(diff: string, requirement: string, ...flags: string[]) {
-  const node = ['--node', `node ${writeBuggyExample('mutex-ledger', diff, folder)}`];
+  const node = ['--node', `node ${selectBuggyExample('mutex-ledger', diff, folder)}`];
   const scope = ['--sim', '--seeds', '1', '--jobs', '1', '--no-shrink', '--only', requirement, '--out', folder];
   return runCli(['conform', 'mutex-ledger', ...node, ...scope, ...flags], { env: { GITHUB_ACTIONS: 'true' } });
 }
@@ -48,7 +51,7 @@ test('a failure that needs a probe step is not shrunk', async () => {
     mutex-ledger/javascript/node.mjs
     -if (names.length === 0) {
     +{`;
-  const node = ['--node', `node ${writeBuggyExample('mutex-ledger', diff, folder)}`];
+  const node = ['--node', `node ${selectBuggyExample('mutex-ledger', diff, folder)}`];
   const scope = ['--sim', '--seeds', '1', '--jobs', '1', '--only', 'init-once', '--out', folder];
   const { code, out } = await runCli(['conform', 'mutex-ledger', ...node, ...scope]);
   expect(code).toBe(1);
@@ -79,7 +82,7 @@ test('breaking a should gives a warning, and fails nothing', async () => {
 });
 
 test('a node that does not start fails even a scenario for a should', async () => {
-  const flags = ['--node', 'node -e 0', '--sim', '--only', 'hold-time', '--no-shrink', '--out', folder];
+  const flags = ['--node', 'node -e 0', '--sim', '--only', 'hold-time', '--jobs', '1', '--no-shrink', '--out', folder];
   expect((await runCli(['conform', 'mutex-ledger', ...flags])).code).not.toBe(0);
 });
 

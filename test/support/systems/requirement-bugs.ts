@@ -4,6 +4,7 @@ import { basename, join } from 'node:path';
 import { planRequirements } from '../../../src/conform/plan-requirements.js';
 import { hasFailed } from '../../../src/conform/report/render-requirements.js';
 import { openConformanceScenarios } from '../../../src/conform/select-scenarios.js';
+import { discardPooledProcesses } from '../../../src/features/simulators/lockstep/pool.js';
 import type { Body } from '../../../src/hosts/node-api/message.js';
 import { scenarioNameOf } from '../../../src/report/report.js';
 import { assessRequirements } from '../../../src/report/requirements.js';
@@ -38,7 +39,10 @@ export function testRequirementBugs(system: System<any>, bugs: RequirementBugs):
   const scenarios = openConformanceScenarios(system).sort((a, b) => basename(a.file).localeCompare(basename(b.file)));
   const planned = planRequirements(system, scenarios);
   const folder = mkdtempSync(join(tmpdir(), 'touchstone-bugs-'));
-  afterAll(() => rmSync(folder, { recursive: true }));
+  afterAll(() => {
+    discardPooledProcesses();
+    rmSync(folder, { recursive: true });
+  });
 
   test.each(Object.entries(bugs))('conform names the requirement %s for a node that breaks it', (name, bug) => {
     const { scenarios: own, level } = planned.find((one) => one.name === name)!;
@@ -69,12 +73,26 @@ function plantBug(scenario: Scenario, bug: RequirementBug, folder: string): Scen
 }
 
 function withBuggyExample(scenario: Scenario, diff: string, parent: string): Scenario {
-  const command = [process.execPath, writeBuggyExample(scenario.system, diff, parent)];
+  const command = [process.execPath, selectBuggyExample(scenario.system, diff, parent)];
   return withNodeCommand(scenario, command, undefined, scenario.definition.spec.open ? 'stdio' : 'nats');
 }
 
+/**
+ * Returns a node that runs a bank's JavaScript example with the diff, until the next call. The file is the same for every diff,
+ * because the simulator reuses the processes of a command, and starting one costs more than most runs.
+ */
+export function selectBuggyExample(system: string, diff: string, parent: string): string {
+  const [entry, selection] = [join(parent, 'selected.mjs'), join(parent, 'selected.txt')];
+  writeFileSync(selection, writeBuggyExample(system, diff, parent));
+  writeFileSync(
+    entry,
+    `import { readFileSync } from 'node:fs';\nawait import(readFileSync(${JSON.stringify(selection)}, 'utf8'));`,
+  );
+  return entry;
+}
+
 /** Copies a bank's JavaScript example into a new folder of `parent`, applies the diff, and returns the node's file. */
-export function writeBuggyExample(system: string, diff: string, parent: string): string {
+function writeBuggyExample(system: string, diff: string, parent: string): string {
   const examples = join(PACKAGE_ROOT, 'examples');
   const copy = mkdtempSync(join(parent, 'examples-'));
   const isNeeded = (path: string) => path === examples || path.endsWith('.mjs') || path.includes(system);
