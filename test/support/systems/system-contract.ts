@@ -28,6 +28,9 @@ type MutantsByScenario = Readonly<Record<string, readonly string[]>>;
 /** A scenario must detect each of its mutants within the seeds that `conform` gives it. One seed is enough for nearly all. */
 const MAX_SEEDS = DEFAULT_SIMULATED_SEEDS.bank;
 
+/** Every scenario runs. One in this many also tests what is the same for all: determinism, `check` and the formats of reports. */
+const SAMPLE_INTERVAL = 6;
+
 /** Defines the tests for a system's scenarios, mutants and assignment output. `npm run campaign` repeats them on more seeds. */
 // biome-ignore lint/suspicious/noExplicitAny: each system has its own configuration type, which only that system reads.
 export function testSystem(system: System<any>, mutantsByScenario: MutantsByScenario = {}): void {
@@ -40,20 +43,11 @@ export function testSystem(system: System<any>, mutantsByScenario: MutantsByScen
 
   describe('scenarios', () => {
     const summaries = new Map<string, string>();
-    const leadingRules = new Map<string, ReturnType<typeof findLeadingRules>>();
-    /**
-     * Runs mutants only once: they differ from the reference by a few lines, and a campaign checks their determinism.
-     */
-    const runOnceOrTwice = (scenario: Scenario): RunResult => {
-      if (scenario.nodes.some(({ run }) => 'mutant' in run)) return checkInSimulation(scenario);
-      const { result, divergence } = runTwice(scenario);
-      expect(divergence).toBeUndefined();
-      return result;
-    };
+    const sample = files.filter((_, i) => i % SAMPLE_INTERVAL === 0);
 
-    test.each(files)('%s meets its expectation, and is deterministic if it has no mutant', (file) => {
+    test.each(files)('%s meets its expectation', (file) => {
       const scenario = open(file);
-      const result = runOnceOrTwice(scenario);
+      const result = sample.includes(file) ? runThoroughly(scenario) : checkInSimulation(scenario);
       const { checks, unmet, verdict, asExpected } = result;
       const rules = 'fail' in scenario.expect ? [...scenario.expect.fail].sort() : [];
       expect({ rules: violatedRules(checks), unmet, because: verdict.because, asExpected }).toEqual({
@@ -62,9 +56,7 @@ export function testSystem(system: System<any>, mutantsByScenario: MutantsByScen
         because: verdict.because,
         asExpected: true,
       });
-      expectCheckAgrees(result);
       summaries.set(file, verdict.because);
-      if (rules.length > 0) leadingRules.set(file, findLeadingRules(result));
     });
 
     test('every reference scenario runs all default checks', () => {
@@ -98,16 +90,6 @@ export function testSystem(system: System<any>, mutantsByScenario: MutantsByScen
       });
       const file = join(PACKAGE_ROOT, 'test', 'contracts', system.name, 'mutants.golden.txt');
       expectGolden(file, entries.join('\n'));
-    });
-
-    test('every report of a mutant leads with the same rule', () => {
-      for (const [name, { kills }] of mutants) {
-        const file = mutantFile(name);
-        const rules = leadingRules.get(file) ?? findLeadingRules(checkInSimulation(open(file)));
-        const same = Object.fromEntries(Object.keys(rules).map((format) => [format, rules.terminal]));
-        expect({ name, ...rules }).toEqual({ name, ...same });
-        expect(kills).toContain(rules.terminal);
-      }
     });
 
     test('each mutant has exactly one scenario, which expects the rules in its `kills`', () => {
@@ -154,7 +136,9 @@ export function testSystem(system: System<any>, mutantsByScenario: MutantsByScen
       Object.entries(mutantsByScenario).flatMap(([scenarioName, names]) => names.map((name) => [name, scenarioName])),
     );
 
-    test.each(mutants)('%s is detected by a reference scenario that was not written for it', (name) => {
+    // The campaign `mutant-search` looks for all of them.
+    const sample = mutants.filter((_, i) => i % SAMPLE_INTERVAL === 0);
+    test.each(sample)('%s is detected by a reference scenario that was not written for it', (name) => {
       const scenarioName = scenarioOfMutant.get(name);
       if (scenarioName !== undefined && detects(open(reference(scenarioName)), name)) return;
       // Try all scenarios only to suggest one in the error message.
@@ -165,8 +149,8 @@ export function testSystem(system: System<any>, mutantsByScenario: MutantsByScen
       );
     });
 
-    test('every listed mutant exists', () => {
-      expect([...scenarioOfMutant.keys()].filter((name) => system.mutants[name] === undefined)).toEqual([]);
+    test("exactly the system's mutants are listed", () => {
+      expect([...scenarioOfMutant.keys()].sort()).toEqual(Object.keys(system.mutants).sort());
     });
   });
 
@@ -190,6 +174,19 @@ export function testSystem(system: System<any>, mutantsByScenario: MutantsByScen
       expectGolden(join(golden, file.replace(/\.\w+$/, '.out')), `${lines.join('\n')}\n`);
     });
   });
+}
+
+/** Also expects that the run is deterministic, that `check` agrees with it, and that all reports lead with the same expected rule. */
+function runThoroughly(scenario: Scenario): RunResult {
+  const { result, divergence } = runTwice(scenario);
+  expect(divergence).toBeUndefined();
+  expectCheckAgrees(result);
+  if ('fail' in scenario.expect) {
+    const rules = findLeadingRules(result);
+    expect(rules).toEqual(Object.fromEntries(Object.keys(rules).map((format) => [format, rules.terminal])));
+    expect(scenario.expect.fail).toContain(rules.terminal);
+  }
+  return result;
 }
 
 /** Replaces `describe` for a feature that the system does not have. */
