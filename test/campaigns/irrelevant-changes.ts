@@ -1,3 +1,4 @@
+import { assertHarmFails } from '../support/verdicts/harm-fails.js';
 import { combineChanges, listIrrelevantChanges } from '../support/verdicts/irrelevant-changes.js';
 import {
   findChangedVerdict,
@@ -21,12 +22,24 @@ export const irrelevantChangesCampaign: Campaign = {
   findProblems: requireAllPass,
 };
 
+/** The case that adds a `should`, a baseline or a fault to random scenarios. */
+const EXCUSES = 'excuses';
+const EXCUSES_PER_SEED = 200;
+
+function tryExcuses(seed: number): Promise<string[]> {
+  return assertHarmFails(EXCUSES_PER_SEED, seed).then(
+    () => [],
+    (error: Error) => [`${error.message}\n${error.cause}`],
+  );
+}
+
 export const changedMutantsCampaign: Campaign = {
-  description: 'every mutant is still caught after each irrelevant change to its scenario',
+  description: 'every mutant is still caught after each irrelevant change to its scenario, and nothing excuses it',
   seeds: 3,
   shortCase: { name: 'snapshot-bank/credited-twice', seeds: 1 },
-  cases: allMutantNames,
+  cases: () => [...allMutantNames(), EXCUSES],
   runSeed: (name) => async (seed) => {
+    if (name === EXCUSES) return tallyProblems(seed, 1, await tryExcuses(seed));
     const changes = Object.values(listIrrelevantChanges('simulatedNodes'));
     const problems: string[] = [];
     // With one seed, all faults would get the same trigger.

@@ -9,7 +9,7 @@ import { runInSimulation } from '../../../src/run/simulate-in-memory.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 
 const DISGUISE = join(PACKAGE_ROOT, 'test/contracts/own-words/testdata/renaming/disguise.cjs');
-const SEEDS = Array.from({ length: Number(process.env.RENAMING_SEEDS ?? 4) }, (_, i) => i + 1);
+const SEEDS = [1, 2, 3, 4];
 
 const folder = mkdtempSync(join(tmpdir(), 'renaming-'));
 afterAll(() => rmSync(folder, { recursive: true }));
