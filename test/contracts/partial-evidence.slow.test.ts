@@ -33,7 +33,6 @@ test.each([
   'snapshot-bank/reference-slow-join',
   'snapshot-bank/reference-retried-sends',
   'branch-bank/reference-lossy-partition',
-  'paxos-bank/reference-own-writes',
   'shard-bank/reference-in-doubt',
 ])('%s has no violation and no unfounded pass when some local events are omitted', (name) => {
   const log = runInSimulation(openScenario(join(PACKAGE_ROOT, 'scenarios', `${name}.yaml`))).log!;

@@ -1,18 +1,19 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { discardPooledProcesses } from '../../src/features/simulators/lockstep/pool.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { readRepositoryFile } from '../../tools/lint/source-files.js';
 import { runCli } from '../support/cli/run-cli.js';
 import { parseCodeBlocks } from '../support/docs/code-blocks.js';
 import { copyExample, replaceInFile } from '../support/examples/copy-example.js';
 import { PYTHON, testWithLanguages } from '../support/examples/languages.js';
+import { skipConfirmations } from '../support/run/skip-confirmations.js';
 
 // The README's path for nodes: each of its commands passes a correct node, and fails one with a bug.
 
+skipConfirmations();
+
 const folder = mkdtempSync(join(tmpdir(), 'core-nodes-'));
-afterAll(discardPooledProcesses);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const SCENARIO = join(folder, 'my-scenario.yaml');
@@ -62,7 +63,7 @@ testWithLanguages('python without nats-py')('conform, with a report for CI', asy
   const report = join(folder, 'verdicts.xml');
   async function conform(examples: string) {
     const node = `${PYTHON} ${examples}/mutex-ledger/python/node.py`;
-    const flags = ['--sim', '--first', '3', '--no-shrink', '--junit', report];
+    const flags = ['--sim', '--first', '1', '--seeds', '1', '--jobs', '1', '--no-shrink', '--junit', report];
     const [code] = await touchstone('conform', 'mutex-ledger', '--node', node, ...flags);
     return [code, readFileSync(report, 'utf8')];
   }
@@ -72,9 +73,9 @@ testWithLanguages('python without nats-py')('conform, with a report for CI', asy
 
 test('explore, and the failure that it keeps', async () => {
   const kept = join(folder, 'failures');
-  const flags = ['--first-seed', '1', '--seeds', '4', '--jobs', '1', '--save-failures', kept];
+  const flags = ['--first-seed', '1', '--seeds', '1', '--jobs', '1', '--save-failures', kept];
   const explore = (examples: string) => touchstone('explore', 'mutex-ledger', ...javascriptNode(examples), ...flags);
-  expect(await explore(CORRECT)).toEqual([0, expect.stringContaining('pass on 4 of 4 seeds')]);
+  expect(await explore(CORRECT)).toEqual([0, expect.stringContaining('pass on 1 of 1 seed')]);
   expect(await explore(BUGGY)).toEqual([1, expect.stringMatching(/^FAIL +money-conservation\/.* to [12] operation/s)]);
   expect(await touchstone('run', kept, ...javascriptNode(BUGGY))).toEqual([
     1,

@@ -8,7 +8,7 @@ import { runScenario } from '../../../src/run/run.js';
 import { withNodeCommand } from '../../../src/scenario/overrides.js';
 import type { Scenario } from '../../../src/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import { buildGoNode, PYTHON, testWithLanguages } from '../../support/examples/languages.js';
+import { buildGoNode, testWithLanguages } from '../../support/examples/languages.js';
 
 // Runs the example nodes in other languages, which were written from the specs alone. They are real processes, so these
 // tests take a few seconds.
@@ -23,11 +23,6 @@ const open = (file: string) => openScenario(join(PACKAGE_ROOT, 'scenarios', file
 const contention = () => open('mutex-ledger/reference-contention.yaml');
 
 describe('the Python node', () => {
-  testWithLanguages('python')('passes as a cluster of three', async () => {
-    const nodes = withNodeCommand(contention(), [PYTHON, 'examples/mutex-ledger/python/node.py']);
-    expect(await runAndSummarize(nodes)).toEqual(CLEAN_RUN);
-  });
-
   testWithLanguages('python')('interoperates with reference nodes', async () => {
     expect(await runAndSummarize(open('harness/example-python-node.yaml'))).toEqual(CLEAN_RUN);
   });

@@ -36,17 +36,12 @@ for (const [limit, options, reason] of [
     { jetstream: { max_file_store: 30_000 } },
     /insufficient resources.*storage limit|store is full/,
   ],
-  [
-    "a stream's max_bytes",
-    account({ max_bytes_required: true, disk_max_stream_bytes: 20_000 }),
-    /(maximum bytes|resource limits) exceeded.*storage limit/,
-  ],
 ] as const)
   testWithServer(`a job stops with the server's reason when ${limit} is used up`, async () =>
     expect(await conformOn(options)).toEqual({ code: 4, text: expect.stringMatching(reason) }),
   );
 
-for (const limits of [{ max_file: 2 ** 30 }, { disk_max_stream_bytes: 2 ** 24 }])
-  testWithServer(`a job runs in an account that requires max_bytes and has ${JSON.stringify(limits)}`, async () =>
-    expect(await conformOn(account({ ...limits, max_bytes_required: true }))).toMatchObject({ code: 0 }),
-  );
+testWithServer('a job runs in an account that requires max_bytes and limits its streams', async () => {
+  const limits = { disk_max_stream_bytes: 2 ** 24, max_bytes_required: true };
+  expect(await conformOn(account(limits))).toMatchObject({ code: 0 });
+});

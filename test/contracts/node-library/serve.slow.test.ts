@@ -7,9 +7,12 @@ import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
 import { useNodeProject } from '../../support/node-project.js';
+import { skipConfirmations } from '../../support/run/skip-confirmations.js';
 
-/** These tests run programs through the built `touchstone/node`, on every host and transport. */
+/** These tests run programs through the built `touchstone/node`, on every host. */
 const project = useNodeProject();
+
+skipConfirmations();
 
 function write(name: string, text: string): string {
   writeFileSync(join(project, name), text);
@@ -24,11 +27,13 @@ const PASSED = { code: 0, out: expect.not.stringContaining('FAIL') };
 const failedWith = (text: RegExp) => ({ code: 1, out: expect.stringMatching(text) });
 
 const HOSTS = [
-  { host: 'real time', flags: [], test },
-  { host: 'the portable simulator', flags: ['--sim', '--simulator', 'portable'], test },
+  { host: 'real time', flags: [], transports: ['nats', 'stdio'], test },
+  { host: 'the portable simulator', flags: ['--sim', '--simulator', 'portable'], transports: ['nats', 'stdio'], test },
   {
     host: 'the native simulator',
     flags: ['--sim', '--simulator', 'native'],
+    // Each start would load the NATS client again, which takes seconds.
+    transports: ['stdio'],
     test: testUnlessMissing(probeNativeLink()),
   },
 ];
@@ -73,9 +78,9 @@ const forwarder = write(
 /** Each program calls `fail`, which throws on line 5 of the file, after a type that shifts the compiled lines. */
 const FAILURES = {
   'a handler': 'ping: fail',
+  'an asynchronous handler': 'async ping() { await 0; fail(); }',
   'a timer': 'ping: () => node.after(1, fail)',
   'a sync callback': 'ping: () => node.disk.sync(fail)',
-  'an asynchronous handler': 'async ping() { await 0; fail(); }',
 };
 const formatFailing = (handlers: string) => `${SERVE}
 interface Unused {
@@ -85,8 +90,8 @@ function fail(): never {
 }
 serve((node) => ({ ${handlers} }));`;
 
-describe.each(HOSTS)('in $host', ({ host, flags, test }) => {
-  for (const transport of ['nats', 'stdio']) {
+describe.each(HOSTS)('in $host', ({ host, flags, transports, test }) => {
+  for (const transport of transports) {
     const on = [...flags, '--transport', transport];
 
     test(`a bank recovers from crashes on ${transport}`, async () => {
@@ -107,10 +112,13 @@ describe.each(HOSTS)('in $host', ({ host, flags, test }) => {
 
   if (host !== 'real time')
     test('a bank that does not sync loses transfers', async () => {
-      expect(await run(crashes, `node ${unsynced}`, ...flags)).toMatchObject(failedWith(/linearizability\//));
+      const result = await run(crashes, `node ${unsynced}`, ...flags, '--transport', 'stdio');
+      expect(result).toMatchObject(failedWith(/linearizability\//));
     });
 
-  for (const [index, [where, handlers]] of Object.entries(FAILURES).entries())
+  // Only the portable simulator has its own event loop, which must catch each kind of exception.
+  const failures = Object.entries(FAILURES).slice(0, host === 'the portable simulator' ? undefined : 2);
+  for (const [index, [where, handlers]] of failures.entries())
     test(`an exception in ${where} ends the node, and the report has its line`, async () => {
       const node = `node --import tsx ${write(`failing-${index}.mts`, formatFailing(handlers))}`;
       const result = await run(ping, node, ...flags, '--transport', index % 2 === 0 ? 'nats' : 'stdio');

@@ -12,7 +12,7 @@ const FOLDER = join(PACKAGE_ROOT, 'test/contracts/paxos-bank/testdata');
 const styled = (style: string) => [PYTHON, join(FOLDER, 'storage_styles.py'), style];
 const testWithPython = testWithLanguages('python');
 
-afterEach(discardPooledProcesses);
+afterAll(discardPooledProcesses);
 
 function simulateNode(command: string[]) {
   const result = checkInSimulation(withNodeCommand(openScenario(join(FOLDER, 'disk-faults.yaml')), command));

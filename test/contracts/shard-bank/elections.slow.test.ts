@@ -3,8 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
+import { skipConfirmations } from '../../support/run/skip-confirmations.js';
 
 /** The example node is changed to ignore the promises for its first 29 ballots. That delays its leader, but violates no rule. */
+
+skipConfirmations();
 
 const SCENARIO = 'reference-leaders-fall';
 const TITLE = 'leaders crash with transfers in flight';
@@ -31,12 +34,7 @@ async function runWithNode(examples: string, ...args: string[]) {
   return { code, text: (out + err).replace(/\s+/g, ' ') };
 }
 
-test('run passes, with a note on the time and the ballots', async () => {
-  const result = await runWithNode(faultyExamples, 'run', `shard-bank/${SCENARIO}`);
-  expect(result).toEqual({ code: 0, text: expect.stringMatching(NOTE) });
-});
-
-test('conform shows the note in its summary', async () => {
+test('conform passes, with a note on the time and the ballots', async () => {
   const result = await runWithNode(
     faultyExamples,
     'conform',
@@ -44,6 +42,8 @@ test('conform shows the note in its summary', async () => {
     '--only',
     TITLE,
     '--seeds',
+    '1',
+    '--jobs',
     '1',
     '--verbose',
   );

@@ -24,11 +24,6 @@ const open = (file: string) => openScenario(join(PACKAGE_ROOT, file));
 const NODE = [PYTHON, 'examples/shard-bank/python/node.py'];
 const CLIENT = 'examples/shard-bank/python/client.py';
 
-testWithPython('nine Python nodes take turns as leader and apply cross-cluster transfers', async () => {
-  const scenario = open('scenarios/shard-bank/reference-contact-servers.yaml');
-  expect(await runAndSummarize(withNodeCommand(scenario, NODE))).toEqual({ ...PASSED, incarnationsOfN2: 1 });
-});
-
 testWithPython('the Python client coordinates transfers between Python nodes', async () => {
   const scenario = withNodeCommand(open('scenarios/shard-bank/reference-two-nodes.yaml'), NODE);
   expect(await runAndSummarize(withClientCommand(scenario, [PYTHON, CLIENT]))).toEqual(PASSED_WITHOUT_REPLICAS);

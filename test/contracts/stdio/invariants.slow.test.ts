@@ -2,8 +2,11 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCli } from '../../support/cli/run-cli.js';
+import { skipConfirmations } from '../../support/run/skip-confirmations.js';
 
 /** Invariants from a user's node, through the commands that select checks. */
+
+skipConfirmations();
 
 const folder = mkdtempSync(join(tmpdir(), 'touchstone-invariants-'));
 afterAll(() => rmSync(folder, { recursive: true }));

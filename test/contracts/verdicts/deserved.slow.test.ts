@@ -53,8 +53,8 @@ describe('a fault that is not tolerated', () => {
   );
 
   test('is not made up for by seeds on which it does no harm', () =>
-    inProject({ scenario: { ...ledger, faults: [{ at: '0ms', reorder: 0.03 }] } }, async ({ explore }) => {
-      expect((await explore(1, 5)).code).not.toBe(0);
+    inProject({ scenario: { ...ledger, faults: [{ at: '0ms', reorder: 0.03 }] } }, async ({ explore, paths }) => {
+      expect((await explore(1, 5, paths.scenario, '--no-shrink')).code).not.toBe(0);
     }));
 });
 
@@ -187,7 +187,6 @@ describe('a bank with stale reads', () => {
   });
 
   test.each([
-    ['burst', 'limits: {traffic: 10}'],
     ['large', 'more than 1048576 bytes'],
     ['deep', 'nested deeper than 64'],
   ])('that exceeds a limit (%s) is aborted, and accused of nothing', (mode, advice) =>
@@ -201,7 +200,13 @@ describe('a bank with stale reads', () => {
     }),
   );
 
-  test('that sends a large burst passes with a higher limit', async () => {
+  test('that sends a large burst is aborted, and passes with a higher limit', async () => {
+    const advice = expect.stringContaining('limits: {traffic: 10}');
+    expect(await runProject({ scenario: scenarioOf('burst') })).toMatchObject({
+      code: 4,
+      violated: [],
+      output: advice,
+    });
     expect((await runProject({ scenario: { ...scenarioOf('burst'), limits: { traffic: 10 } } })).code).toBe(0);
   });
 

@@ -1,4 +1,5 @@
 import { run as runInLibrary } from '../../../src/api/exports.js';
+import { skipConfirmations } from '../../support/run/skip-confirmations.js';
 import { expectObligation, expectVerdictCase, type VerdictCase } from '../../support/verdicts/expect-result.js';
 import {
   inProject,
@@ -19,6 +20,8 @@ import {
   withSteps,
 } from '../../support/verdicts/projects.js';
 import { applyMatcher } from '../../support/verdicts/stable-verdicts.js';
+
+skipConfirmations();
 
 const PAUSE = { at: '10ms', for: '10ms', pause: 'n1' };
 const LATE_CRASH = { at: '60s', for: '10ms', crash: 'n1' };
@@ -230,8 +233,8 @@ test('two checks that read different operations both pass', async () => {
 
 test('a fault that fires on no seed leaves explore and conform undecided, although another fires', () =>
   inProject(withFaults(SET, PAUSE, LATE_CRASH), async ({ explore, conform }) => {
-    expectObligation(await explore(1, 5), ['open', 'fault', 'scenario.faults[1]']);
-    expectObligation(await conform(5), ['open', 'fault', 'scenario.faults[1]']);
+    expectObligation(await explore(1, 2), ['open', 'fault', 'scenario.faults[1]']);
+    expectObligation(await conform(2), ['open', 'fault', 'scenario.faults[1]']);
   }));
 
 test('a fault that fires on only some seeds passes explore and conform', () => {

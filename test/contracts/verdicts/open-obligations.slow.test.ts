@@ -1,7 +1,10 @@
 import type { ObligationKind } from '../../../checkers/base/obligation.js';
+import { skipConfirmations } from '../../support/run/skip-confirmations.js';
 import { testCluster } from '../../support/verdicts/expect-result.js';
 import { inProject, type Project, withBug, withScenario, withSystem } from '../../support/verdicts/project.js';
 import { BANK, createShop, ID_CLUSTER, REGISTER, SET, SHOP, withSteps } from '../../support/verdicts/projects.js';
+
+skipConfirmations();
 
 const ADD = { client: 'c1', at: 'n1', do: { add: { element: 1 } } };
 const GIVING_UP = withScenario(withBug(REGISTER, 'give-up'), { workload: { operations: 100, think: '100ms' } });

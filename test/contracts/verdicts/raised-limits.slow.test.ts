@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
+import { skipConfirmations } from '../../support/run/skip-confirmations.js';
 import { testCluster } from '../../support/verdicts/expect-result.js';
 import {
   inProject,
@@ -13,6 +14,8 @@ import {
 import { ID_CLUSTER, REGISTER } from '../../support/verdicts/projects.js';
 
 // Messages advise raising a limit if a system is only slow. A node or member that hangs must not pass by that advice.
+
+skipConfirmations();
 
 const RAISED_LIMITS = [
   {},
@@ -38,9 +41,9 @@ function listVariants(project: Project, finalRead: string): [string, Project][] 
   ];
 }
 
-async function expectNoPass(project: Project, bug: string): Promise<void> {
+async function expectNoPass(project: Project, bug: string, tried = RAISED_LIMITS): Promise<void> {
   const accepted = [];
-  for (const limits of RAISED_LIMITS) {
+  for (const limits of tried) {
     const { code } = await runProject(withScenario(withBug(project, bug), { limits }));
     if (code !== 1 && code !== 3) accepted.push({ limits, code });
   }
@@ -58,9 +61,11 @@ for (const [name, project] of listVariants(ID_NODES, 'stock'))
     await expectPassWithoutBug(project);
   });
 
-for (const [name, project] of listVariants(ID_CLUSTER, 'status'))
+for (const [variant, [name, project]] of listVariants(ID_CLUSTER, 'status').entries())
   testCluster(`no limit lets a member pass that hangs, ${name}`, async () => {
-    await expectNoPass(project, 'hang');
+    // Members are costly, so the three variants share the limits among them.
+    const limits = RAISED_LIMITS.filter((_, i) => i % 3 === variant);
+    await expectNoPass(project, 'hang', limits);
     await expectPassWithoutBug(project);
   });
 

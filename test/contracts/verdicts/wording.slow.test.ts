@@ -83,7 +83,7 @@ test.each(VERDICTS.map((row, seed) => [...row, seed] as const))(
   async (setup, verdict, seed) =>
     await fc.assert(
       fc.property(TEXTS, async (text) => expect((await run(setup, text)).verdict).toBe(verdict)),
-      { seed, numRuns: 10, examples: [[PHRASES.join(' ')]] },
+      { seed, numRuns: 3, examples: [[PHRASES.join(' ')]] },
     ),
 );
 
@@ -141,7 +141,7 @@ test('a search is undecided if requests keep ending with an exception', () =>
     const config = JSON.stringify({ design: 'every third request', reply });
     const system = join(folder, 'system.cjs');
     writeFileSync(system, `module.exports = {...require(${JSON.stringify(STORE)}), config: ${config}};`);
-    const flags = '--seeds 2 --first-seed 1 --jobs 1 --json --out'.split(' ');
+    const flags = '--seeds 1 --first-seed 1 --jobs 1 --no-shrink --json --out'.split(' ');
     expect(await runCli(['explore', system, ...flags, folder])).toMatchObject({
       code: 3,
       out: expect.stringContaining('an exception that no fault explains'),

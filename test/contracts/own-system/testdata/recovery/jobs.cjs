@@ -1,5 +1,5 @@
-// n1 leases jobs to the other nodes. Usage: jobs.cjs LEASE_MS [unfenced]
-const [leaseMs, isUnfenced] = [Number(process.argv[2]), process.argv[3] === 'unfenced'];
+// n1 leases jobs to the other nodes. Usage: jobs.cjs LEASE_MS
+const leaseMs = Number(process.argv[2]);
 const me = process.env.TOUCHSTONE_NODE;
 const print = (line) => console.log(JSON.stringify(line));
 const send = (dest, body) => print({ src: me, dest, body });
@@ -10,7 +10,7 @@ function handle(src, body) {
     return send('n1', { type: 'forward', client: src, request: body });
   switch (body.type) {
     case 'init':
-      if (me !== 'n1') setInterval(() => send('n1', { type: 'poll' }), Number(process.env.POLL_MS ?? 100));
+      if (me !== 'n1') setInterval(() => send('n1', { type: 'poll' }), 100);
       return reply();
     case 'forward':
       return handle(body.client, body.request);
@@ -29,9 +29,8 @@ function handle(src, body) {
       return setTimeout(() => send('n1', { ...body, type: 'finish' }), 30);
     case 'finish': {
       const job = jobs.get(body.job);
-      if (!isUnfenced && job.token !== body.token) return;
+      if (job.token !== body.token) return;
       job.isDone = true;
-      print({ kind: 'agree', key: `winner/${job.id}`, value: body.token });
     }
   }
 }
