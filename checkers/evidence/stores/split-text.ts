@@ -3,6 +3,9 @@
  * and only the first piece may come from a `put`. After put "a", append "b" and append "c", a read of "abc" has the base "a" and
  * the elements "b" and "c". If "bc" was appended too, it can be split in two ways and is ambiguous. A read of "ax" is unwritten,
  * unless the key may have had an initial value.
+ *
+ * A version is a pair of a key and a value, and `one` and `piece` are versions. `writes.kindOf` says how a version was first written:
+ * by ACCESS.write for a `put` or a `delete`, by another access for an append, or never (-1). A `delete` writes the absent value.
  */
 
 import { ACCESS, type StoreLog } from './log.js';
@@ -18,6 +21,13 @@ interface Parts {
 interface Pieces {
   byText: Map<string, number[]>;
   lengths: Set<number>;
+}
+
+/** For one prefix of a text: in how many ways it can be split, and the last piece of one of them, which starts at `from`. */
+interface PrefixSplits {
+  count: number;
+  piece: number;
+  from: number;
 }
 
 /** Splits the string that a read of a map returned into one `put` and the appends that followed it. */
@@ -44,13 +54,10 @@ export function createTextSplitter(log: StoreLog, writes: WriteIndex) {
   /** Returns the version that a `delete` of the key writes, or -1. */
   const emptyOf = (key: number) => piecesOf(key)?.byText.get('')?.find(log.isAbsent) ?? -1;
 
-  function split(read: number): Parts | 'ambiguous' | 'unwritten' {
-    const key = keyOf[version[read]];
-    const text = log.textOf(version[read]);
-    const { byText, lengths } = piecesOf(key)!;
-    const empties = (byText.get('') ?? []).filter((one) => writes.kindOf(one) === ACCESS.write);
-    if (empties.some((one) => !log.isAbsent(one))) return 'ambiguous';
-    /** For each length of a prefix: in how many ways it can be split, and the last piece of one of them. */
+  const isPut = (one: number) => writes.kindOf(one) === ACCESS.write;
+
+  /** Extends each prefix that can be split by each piece that fits there. The result is indexed by the length of the prefix. */
+  function splitPrefixes(read: number, text: string, { byText, lengths }: Pieces): Map<number, PrefixSplits> {
     const ways = new Map([[0, { count: 1, piece: -1, from: 0 }]]);
     for (let from = 0; from < text.length; from++) {
       const before = ways.get(from);
@@ -58,24 +65,45 @@ export function createTextSplitter(log: StoreLog, writes: WriteIndex) {
       for (const length of lengths) {
         if (length === 0 || from + length > text.length) continue;
         for (const piece of byText.get(text.slice(from, from + length)) ?? []) {
-          if (writes.countBefore(piece, read) === 0 || (from > 0 && writes.kindOf(piece) === ACCESS.write)) continue;
-          ways.set(from + length, { count: before.count + (ways.get(from + length)?.count ?? 0), piece, from });
+          const wasWrittenInTime = writes.countBefore(piece, read) !== 0;
+          if (!wasWrittenInTime || (from > 0 && isPut(piece))) continue;
+          const otherWays = ways.get(from + length)?.count ?? 0;
+          ways.set(from + length, { count: before.count + otherWays, piece, from });
         }
       }
     }
-    const { count = 0 } = ways.get(text.length) ?? {};
-    if (count === 0) return log.isStartFree || log.hasStartValue ? 'ambiguous' : 'unwritten';
+    return ways;
+  }
+
+  function split(read: number): Parts | 'ambiguous' | 'unwritten' {
+    const key = keyOf[version[read]];
+    const text = log.textOf(version[read]);
+    const pieces = piecesOf(key)!;
+    // A put of "" leaves no trace in the text, so it is unknown whether the appends followed it.
+    const hasEmptyPut = pieces.byText.get('')?.some((one) => isPut(one) && !log.isAbsent(one));
+    if (hasEmptyPut) return 'ambiguous';
+
+    const ways = splitPrefixes(read, text, pieces);
+    const count = ways.get(text.length)?.count ?? 0;
+    const mayHaveInitialValue = log.isStartFree || log.hasStartValue;
+    if (count === 0) return mayHaveInitialValue ? 'ambiguous' : 'unwritten';
     if (count > 1) return 'ambiguous';
+
+    // Collect the pieces from the last to the first. Without a put, they were appended after a delete or from the start.
     const elements: number[] = [];
     for (let to = text.length; to > 0; to = ways.get(to)!.from) elements.push(ways.get(to)!.piece);
-    const hasPut = elements.length > 0 && writes.kindOf(elements.at(-1)!) === ACCESS.write;
+    const hasPut = elements.length > 0 && isPut(elements.at(-1)!);
     return { base: hasPut ? elements.pop()! : emptyOf(key), elements: elements.reverse() };
   }
 
-  return {
-    split,
-    /** A map returns "" for a key without a value. */
-    orStart: (one: number) =>
-      writes.kindOf(one) < 0 && !log.isAbsent(one) && log.textOf(one) === '' ? emptyOf(keyOf[one]) : one,
-  };
+  /**
+   * A map returns "" for a key without a value. So if a read returned a "" that nobody wrote, this gives the version of the key's
+   * `delete`, or -1 for the start. Any other version stays as it is.
+   */
+  function orStart(one: number): number {
+    const isUnwrittenEmptyText = writes.kindOf(one) < 0 && !log.isAbsent(one) && log.textOf(one) === '';
+    return isUnwrittenEmptyText ? emptyOf(keyOf[one]) : one;
+  }
+
+  return { split, orStart };
 }

@@ -1,3 +1,13 @@
+/**
+ * A kind of operation that never succeeded is a violation only if nothing excuses that. In a run in which writes succeed:
+ *
+ *     all 20 compare-and-sets found another value       no finding, because that may be chance
+ *     all 300 of them did                               a violation
+ *     all 5 reads timed out during a partition          not checked, because the fault may be the cause
+ *
+ * The other excuses are slowness, followers that refuse requests, and an aborted run.
+ */
+
 import { isFinalAnswerCode, isUnavailableCode } from '../../../src/history/error-codes.js';
 import type { History } from '../../../src/history/history.js';
 import { traitsOf } from '../../../src/history/traits.js';
@@ -5,6 +15,7 @@ import { isUpdateIn } from '../../../src/history/updates.js';
 import { pluralize } from '../../../src/support/text/pluralize.js';
 import { type Checker, type Findings, livenessRules } from '../../base/checker.js';
 import { createFindings, step } from '../../base/findings.js';
+import type { UnknownReason } from '../../base/verdict.js';
 import { DECLINED, operationEffectsOf } from '../../evidence/calls/operation-effects.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../../evidence/calls/operations.js';
 import { lastRepliesOf } from '../../evidence/calls/replies.js';
@@ -36,66 +47,39 @@ const MIN_FAILED_COMPARISONS_IN_SEARCH = 200;
  */
 const MIN_UNDISTURBED_FAILURES = 10;
 
-/**
- * A kind of operation that never succeeded is a violation only if nothing excuses that: chance, faults, slowness, followers that
- * refuse, or an aborted run. The loop at the end tries those in order. For each kind, it has these counts:
- *
- *     declined       attempts that the system answered by refusing them, such as a failed compare-and-set
- *     undisturbed    attempts that overlapped no fault
- *     unexplained    undisturbed attempts that were not declined
- */
+/** The completed attempts of the operations with one name. */
+interface AttemptCounts {
+  attempts: number;
+  ok: number;
+  /** Attempts that the system answered by refusing them, such as a failed compare-and-set. */
+  declined: number;
+  /** Attempts that overlapped no fault. */
+  undisturbed: number;
+  /** Undisturbed attempts that were not declined. */
+  unexplained: number;
+  /** The index of the last attempt among the operations. */
+  last: number;
+}
+
 function check(history: History): Findings {
   const findings = createFindings(history);
-  const { count, invoke, end, ending, name: nameOf, isHarness } = clientOperationsOf(history);
-  const effects = operationEffectsOf(history);
-  const kinds = new Map<
-    string,
-    { attempts: number; ok: number; declined: number; undisturbed: number; unexplained: number; last: number }
-  >();
-  const isDisturbed = faultLookupOf(history);
-  let operations = 0;
-  for (let i = 0; i < count; i++) {
-    if (isHarness(i) || end[i] < 0) continue;
-    const kind = kinds.getOrInsertComputed(String(nameOf(i)), () => ({
-      attempts: 0,
-      ok: 0,
-      declined: 0,
-      undisturbed: 0,
-      unexplained: 0,
-      last: i,
-    }));
-    operations++;
-    kind.attempts++;
-    kind.ok += Number(ending[i] === ENDED_OK);
-    kind.declined += Number(effects[i] === DECLINED);
-    const isUndisturbed = !isDisturbed(invoke[i], end[i]);
-    kind.undisturbed += Number(isUndisturbed);
-    kind.unexplained += Number(isUndisturbed && effects[i] !== DECLINED);
-    kind.last = i;
-  }
-  const { unsettled } = runMilestonesOf(history);
-  const mayBeAdapter =
-    traitsOf(history.header.spec).hasAdapterErrors && unsettled >= 0 && history.why(unsettled) !== '';
+  const { invoke, end } = clientOperationsOf(history);
+  const kinds = countAttemptsByName(history);
   const hasWritten = (kinds.get('write')?.ok ?? 0) > 0;
-  for (const [name, { attempts, ok, declined, undisturbed, unexplained, last }] of kinds) {
+  let operations = 0;
+  for (const [name, counts] of kinds) {
+    const { attempts, ok, declined, last } = counts;
+    operations += attempts;
+    if (ok > 0) continue;
+
     const mayDeclineByChance = declined < MIN_FAILED_COMPARISONS || !hasWritten;
-    if (ok > 0 || (declined === attempts && mayDeclineByChance)) continue;
-    if (history.header.patience !== undefined && declined > 0 && declined < MIN_FAILED_COMPARISONS_IN_SEARCH) continue;
-    const failures = mayDeclineByChance ? unexplained : undisturbed;
-    if (declined < attempts && failures < MIN_UNDISTURBED_FAILURES && isDisturbed(-1, end[last])) {
-      findings.unjudged('never-succeeded', 'vacuous', `"${name}" never succeeded, but faults may be the cause`);
-      continue;
-    }
-    if (declined < attempts && isWithinPatience(history, last)) {
-      findings.unjudged('never-succeeded', 'vacuous', `"${name}" never succeeded, but the system may only be slow`);
-      continue;
-    }
-    if (mayDeclineByChance && declined + countRefusalsByFollowers(history, name) === attempts) {
-      findings.unjudged('never-succeeded', 'vacuous', `"${name}" never succeeded, but followers may have refused it`);
-      continue;
-    }
-    if (mayBeAdapter) {
-      findings.unjudged('never-succeeded', 'incomplete-history', `"${name}" never succeeded, but the run was aborted`);
+    if (mayDeclineByChance && declined === attempts) continue;
+    const isInSearch = history.header.patience !== undefined;
+    if (isInSearch && declined > 0 && declined < MIN_FAILED_COMPARISONS_IN_SEARCH) continue;
+
+    const excuse = findExcuse(history, name, counts, mayDeclineByChance);
+    if (excuse !== undefined) {
+      findings.unjudged('never-succeeded', excuse.reason, `"${name}" never succeeded, but ${excuse.clause}`);
       continue;
     }
     const why = history.why(end[last]) || 'no reason recorded';
@@ -106,6 +90,59 @@ function check(history: History): Findings {
     );
   }
   return findings.done({ operations });
+}
+
+function countAttemptsByName(history: History): Map<string, AttemptCounts> {
+  const { count, invoke, end, ending, name: nameOf, isHarness } = clientOperationsOf(history);
+  const effects = operationEffectsOf(history);
+  const isDisturbed = faultLookupOf(history);
+  const kinds = new Map<string, AttemptCounts>();
+  for (let i = 0; i < count; i++) {
+    if (isHarness(i) || end[i] < 0) continue;
+    const kind = kinds.getOrInsertComputed(String(nameOf(i)), () => ({
+      attempts: 0,
+      ok: 0,
+      declined: 0,
+      undisturbed: 0,
+      unexplained: 0,
+      last: i,
+    }));
+    kind.attempts++;
+    kind.ok += Number(ending[i] === ENDED_OK);
+    kind.declined += Number(effects[i] === DECLINED);
+    const isUndisturbed = !isDisturbed(invoke[i], end[i]);
+    kind.undisturbed += Number(isUndisturbed);
+    kind.unexplained += Number(isUndisturbed && effects[i] !== DECLINED);
+    kind.last = i;
+  }
+  return kinds;
+}
+
+/** Returns why a correct system may never have completed an operation with this name successfully. */
+function findExcuse(
+  history: History,
+  name: string,
+  { attempts, declined, undisturbed, unexplained, last }: AttemptCounts,
+  mayDeclineByChance: boolean,
+): { reason: UnknownReason; clause: string } | undefined {
+  // Faults and slowness explain errors and timeouts, but not that every attempt was answered and declined.
+  if (declined < attempts) {
+    // Declined attempts count against the system only if they are too many for chance.
+    const failuresOutsideFaults = mayDeclineByChance ? unexplained : undisturbed;
+    const hasHadFault = faultLookupOf(history)(-1, clientOperationsOf(history).end[last]);
+    if (hasHadFault && failuresOutsideFaults < MIN_UNDISTURBED_FAILURES)
+      return { reason: 'vacuous', clause: 'faults may be the cause' };
+    if (isWithinPatience(history, last)) return { reason: 'vacuous', clause: 'the system may only be slow' };
+  }
+  if (mayDeclineByChance && declined + countRefusalsByFollowers(history, name) === attempts)
+    return { reason: 'vacuous', clause: 'followers may have refused it' };
+
+  // An adapter is the user's code that calls an unmodified server. In an aborted run, the errors may be its own.
+  const { unsettled } = runMilestonesOf(history);
+  const wasAborted = unsettled >= 0 && history.why(unsettled) !== '';
+  if (wasAborted && traitsOf(history.header.spec).hasAdapterErrors)
+    return { reason: 'incomplete-history', clause: 'the run was aborted' };
+  return undefined;
 }
 
 /** A node that serves no update and says that it is unavailable may be a follower, unless all nodes do that. */

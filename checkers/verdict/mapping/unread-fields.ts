@@ -5,7 +5,11 @@
  *
  * A checker that ignores `shelf` sees one register and a stale read. This file guesses what such fields may mean, and builds a view
  * of the history for each guess, here one in which `shelf` is the `key`. The caller checks those views, to learn whether a guess
- * explains the violation.
+ * explains the violation. There are three kinds of guess:
+ *
+ *     meaningAsKey        an unread argument selects the object, as `shelf` does
+ *     meaningAsLostKey    the node ignores the key, because `rename` in the system file sends it under another name
+ *     meaningsAsRefusal   one value of an unread result, such as {status: "busy"}, says that an update had no effect
  */
 
 import type { History } from '../../../src/history/history.js';
@@ -94,14 +98,21 @@ export function findUnreadFields(
   others: readonly Meaning[],
 ): { warnings: string[]; reinterpretations: Reinterpretation[] } {
   const args = listUnread(calls, unreadArgumentsOf);
-  const results = listUnread(calls, unreadResultsOf).filter(
-    ({ name, values }) => values.size <= MAX_STATUS_VALUES && !(name === 'ok' && readsOk(checker, calls)),
-  );
-  const keyCandidates = [...args.map((one) => [one]), ...(args.length > 1 ? [args] : [])];
+  const mayBeUnreadStatus = ({ name, values }: UnreadField) =>
+    values.size <= MAX_STATUS_VALUES && !(name === 'ok' && readsOk(checker, calls));
+  const results = listUnread(calls, unreadResultsOf).filter(mayBeUnreadStatus);
+
+  // The key may be any one unread argument, or all of them together.
+  const keyCandidates = args.map((one) => [one]);
+  if (args.length > 1) keyCandidates.push(args);
   const keys = [...keyCandidates.flatMap((fields) => meaningAsKey(checker, calls, fields)), ...meaningAsLostKey(calls)];
   const refusals = results.flatMap((field) => meaningsAsRefusal(history, checker, calls, field));
-  const combined = keys.flatMap((key) => refusals.map((refusal) => [key, refusal]));
-  const meanings = [...[...others, ...keys, ...refusals].map((one) => [one]), ...combined];
+
+  // Each meaning is tried alone, and then each key together with each refusal.
+  const singles = [...others, ...keys, ...refusals].map((one) => [one]);
+  const pairs = keys.flatMap((key) => refusals.map((refusal) => [key, refusal]));
+  const meanings = [...singles, ...pairs];
+
   // A constant, or an ID that never repeats, is rarely meant for a checker.
   const isSignificant = ({ values, calls }: UnreadField) => values.size > 1 && values.size < calls.length;
   return {
@@ -120,7 +131,7 @@ export function findUnreadFields(
 /** A result with more values, such as a version, is not a status. */
 export const MAX_STATUS_VALUES = 4;
 
-/** Whether the checker takes the result `{ok: false}` to mean that an operation had no effect. */
+/** Whether the checker takes `{ok: false}` to mean that an operation had no effect. Only linearizability does, and not for transactions. */
 function readsOk(checker: string, calls: readonly MappedCall[]): boolean {
   return checker === 'linearizability' && calls[0]?.means !== 'txn';
 }
@@ -138,8 +149,10 @@ function unreadArgumentsOf({ args, fields }: MappedCall): [string, unknown][] {
 
 /** Only the results of updates count. A reply that repeats an argument says nothing new. */
 function unreadResultsOf({ args, result = {}, fields }: MappedCall): [string, unknown][] {
-  const isUpdate = fields!.returns === undefined || fields!.args !== undefined;
-  return isUpdate ? Object.entries(result).filter(([name]) => !fields!.returns?.includes(name) && !(name in args)) : [];
+  // A read returns a value and takes no argument but the key. A transaction has both, and is an update.
+  const isRead = fields!.returns !== undefined && fields!.args === undefined;
+  if (isRead) return [];
+  return Object.entries(result).filter(([name]) => !fields!.returns?.includes(name) && !(name in args));
 }
 
 function listUnread(calls: readonly MappedCall[], unreadOf: (call: MappedCall) => [string, unknown][]): UnreadField[] {
@@ -195,16 +208,21 @@ function maySignalRefusal(
   refused: readonly MappedCall[],
 ): boolean {
   if (refused.every(({ means }) => CONDITIONAL_OPERATIONS.includes(means))) return true;
-  // The user has accepted the violation of a kept failure as one.
+  // A kept scenario is a failure that the user has saved as a regression test, and so has accepted as real.
   if ('kept' in Object(history.header.scenario)) return false;
-  const values = all.flatMap(({ name, result }) => (name === refused[0].name && result ? [result[field.name]] : []));
-  if (values.some((value) => !value && value !== 0)) return true;
+  const sameOperation = all.filter(({ name, result }) => name === refused[0].name && result);
+  const values = sameOperation.map(({ result }) => result![field.name]);
+  // An ID or a version is never false, null, empty or missing.
+  const hasBlankValue = values.some((value) => !value && value !== 0);
+  if (hasBlankValue) return true;
   const isCounter = values.every(
     (value, i) => typeof value === 'number' && (i === 0 || [0, 1].includes(value - Number(values[i - 1]))),
   );
-  return field.values.size < values.length && !isCounter;
+  const hasRepeatedValue = field.values.size < values.length;
+  return hasRepeatedValue && !isCounter;
 }
 
+/** Returns one meaning for each value of the field that may stand for a refusal. */
 function meaningsAsRefusal(
   history: History,
   checker: string,
@@ -215,20 +233,28 @@ function meaningsAsRefusal(
   const isOkRead = readsOk(checker, all);
   return [...values].flatMap((json): Meaning[] => {
     const refused = calls.filter(({ result }) => JSON.stringify(result![name]) === json);
-    // Discarding every result of a kind of operation would excuse almost any node.
-    const isRefused = new Set(refused);
-    const hasOthers = (kind: string) =>
-      all.some((call) => call.name === kind && call.result !== undefined && !isRefused.has(call));
-    const isSelective = [...new Set(refused.map((call) => call.name))].every(hasOthers);
-    if (!(isSelective || json === 'false') || history.header.nodes.includes(parseExactJson(json))) return [];
+    // Discarding every result of a kind of operation would excuse almost any node. Only `false` is clear enough for that.
+    if (json !== 'false' && !leavesResultOfEachKind(all, refused)) return [];
+    // A value such as "n1" says who served the request.
+    const isNodeName = history.header.nodes.includes(parseExactJson(json));
+    if (isNodeName) return [];
     const remedy = adviseOnRefusal(refused[0], name, json, isOkRead);
     const why = `${describeUnread(checker, 'result', { ...field, calls: refused })}. If ${name}: ${json} means that the operation had no effect, the history has no violation. ${remedy}`;
     const ends = refused.map(({ end }) => end);
     const isPlausible = maySignalRefusal(history, all, field, refused);
+    // The view shows a refusal in the form that the checker understands: as `{ok: false}`, or as a failed operation.
     return isOkRead
       ? [{ why, isPlausible, bodies: ends.map((end) => [end, { ok: false }]), failures: [] }]
       : [{ why, isPlausible, bodies: [], failures: ends }];
   });
+}
+
+/** Whether each kind of operation in `refused` also has a successful call that is not in it. */
+function leavesResultOfEachKind(all: readonly MappedCall[], refused: readonly MappedCall[]): boolean {
+  const isRefused = new Set(refused);
+  const hasOtherResult = (kind: string) =>
+    all.some((call) => call.name === kind && call.result !== undefined && !isRefused.has(call));
+  return [...new Set(refused.map((call) => call.name))].every(hasOtherResult);
 }
 
 function adviseOnRefusal(call: MappedCall, field: string, json: string, isOkRead: boolean): string {
@@ -244,6 +270,7 @@ export function errorCodeOf({ errors, result }: MappedCall): string | undefined 
   return Object.keys(errors).find((code) => JSON.stringify(errors[code]) === JSON.stringify(result));
 }
 
+/** Returns a view of the history with the changes of these meanings. It shares no cached analysis (`readings`) with the original. */
 export function reinterpret(history: History, meanings: readonly Pick<Meaning, 'bodies' | 'failures'>[]): History {
   const bodies = new Map(meanings.flatMap((meaning) => meaning.bodies));
   const kinds =

@@ -1,3 +1,15 @@
+/**
+ * Turns the verdicts of the checks into the verdict of the run. Checks alone cannot give it, because they may all pass on a run that
+ * tested nothing. So everything that the run had to show is an obligation, which ends as met, violated, excused or open:
+ *
+ *     the check linearizability passes     met
+ *     "write" takes effect                 met
+ *     the partition fires                  open, because its trigger never occurred
+ *
+ * This run is `unknown`, and the open obligation is the reason. A violated one would make it `fail`. An open obligation that is not
+ * required is only a note.
+ */
+
 import type { History } from '../../../src/history/history.js';
 import { withCheckFields } from '../../../src/history/meaning-view.js';
 import { splitMessageLines } from '../../../src/support/text/plain-text.js';
@@ -60,8 +72,11 @@ export function concludeRun(
   recorded: History,
   { promises = [], blackBox = false, isSelection = false, author = 'user', planned, amend }: RunVerdictOptions = {},
 ): RunVerdict {
+  // A checker may have its own kind of run, which has no workload, and then it lists the obligations itself.
   const ownRuns = Object.values(CHECKERS).find((checker) => checker.ownRuns?.includes(recorded))?.ownRuns;
+  // The obligations of a workload read its operations under the field names that the checks use, whatever the user calls them.
   const history = ownRuns ? recorded : withCheckFields(recorded);
+  // A check that found no violation, in a run that could not have provoked one, counts as a pass. It keeps its `exerciseWith`.
   const checks = verdicts.map((verdict, i) => ({
     ...countAsPassIfHeld(verdict),
     request: requests[i],
@@ -71,28 +86,38 @@ export function concludeRun(
   const facts: RunFacts = { history, exercise, checks, promises, blackBox, isSelection, author };
   const listed = ownRuns
     ? [...ownRuns.listObligations(history), ...noteSupervisedExits(history), ...listCheckObligations(facts)]
-    : [
-        ...requireMatchingNames(facts),
-        ...requireKnownResults(history),
-        ...listEvidenceObligations(facts),
-        ...listOperationObligations(facts),
-        ...listFaultObligations(facts),
-        ...listRecoveryObligations(facts),
-        ...listServingObligations(facts),
-        ...noteLeaderlessClusters(history),
-        ...noteIdleTraffic(history),
-        ...listErrorObligations(facts),
-        ...listReplyObligations(facts),
-        ...requireSingleResults(facts),
-        ...listPropertyObligations(facts),
-        ...listCheckObligations(facts),
-        ...listUntoleratedHarm(facts),
-      ];
-  const notExercised = checks.flatMap(({ checker, request, reason, exerciseWith }) =>
-    exerciseWith || (!request.named && reason === 'vacuous') ? checker : [],
-  );
+    : listWorkloadObligations(facts);
+  const notExercised = checks.filter(isUnexercised).map(({ checker }) => checker);
   const concluded = concludeObligations(amend?.(listed) ?? listed, verdicts, notExercised);
   return { ...addLikelyCauses(concluded, history), exercise };
+}
+
+function listWorkloadObligations(facts: RunFacts): Obligation[] {
+  const { history } = facts;
+  return [
+    ...requireMatchingNames(facts),
+    ...requireKnownResults(history),
+    ...listEvidenceObligations(facts),
+    ...listOperationObligations(facts),
+    ...listFaultObligations(facts),
+    ...listRecoveryObligations(facts),
+    ...listServingObligations(facts),
+    ...noteLeaderlessClusters(history),
+    ...noteIdleTraffic(history),
+    ...listErrorObligations(facts),
+    ...listReplyObligations(facts),
+    ...requireSingleResults(facts),
+    ...listPropertyObligations(facts),
+    ...listCheckObligations(facts),
+    ...listUntoleratedHarm(facts),
+  ];
+}
+
+function isUnexercised({ request, reason, exerciseWith }: RunFacts['checks'][number]): boolean {
+  // `exerciseWith` has the lines of a scenario that could have provoked a violation, if this one could not.
+  const couldNotFail = exerciseWith !== undefined;
+  const isIdleDefault = !request.named && reason === 'vacuous';
+  return couldNotFail || isIdleDefault;
 }
 
 /** The scenario's expectations are about the verdict, so they are no part of it. */
@@ -119,12 +144,15 @@ export function concludeIncomplete(why: string): RunVerdict {
   return concludeObligations([RUN_COMPLETES.open(why)]);
 }
 
-/** If the run did not pass, quotes what members printed and could not reach, and a message that a node did not support. */
+/**
+ * If the run did not pass, adds hints at the cause: an exception or a repeated error that a member (an unmodified server) printed, the
+ * dead ends, which are what members could not reach, and a message that a node did not support.
+ */
 function addLikelyCauses(concluded: RunVerdict, history: History): RunVerdict {
   const { verdict, because } = concluded;
   if (verdict === 'pass') return concluded;
   const deadEnds = quoteDeadEnds(history).map(({ text }) => text);
-  // The summary of a suite shows only the reason.
+  // The summary of a suite shows only the reason, so an undecided run has its first dead end there and not among the remarks.
   const cause = verdict === 'unknown' && deadEnds.length > 0 ? `. Meanwhile, ${deadEnds.shift()}` : '';
   const remarks = [...deadEnds, ...concluded.remarks];
   const exception = quotePrintedException(history)?.text;

@@ -3,7 +3,16 @@
  *
  * `weighRun` says what one run contributes, `mergeRuns` adds that up, and `decideRuns` gives the result. The runs pass if none
  * failed or is undecided for a reason of its own, at most half are starved, and each obligation was met in one of them.
+ *
+ * An obligation is something that a run has to show, such as that a fault fires. It is blocking if it is required and still open.
+ * These seeds pass together, although two of them would be undecided alone:
+ *
+ *     seed 1    met every obligation                  pass
+ *     seed 2    its crash never fired                 partial, and another seed makes up for that
+ *     seed 3    met every obligation                  pass
+ *     seed 4    ended while a node was recovering     starved, which up to half of the runs may be
  */
+
 import { pluralize } from '../../../src/support/text/pluralize.js';
 import { decide, isBlocking, isDefect, type Obligation, obligate, sortObligations } from '../../base/obligation.js';
 import type { Verdict } from '../../base/verdict.js';
@@ -51,57 +60,65 @@ interface CheckedRun {
 /** This many answers exercise a system, even if it rejects more requests, as the followers of some designs always do. */
 const ENOUGH_ANSWERS = 20;
 
-/** Among fewer runs, most may be thin by chance, so only the starved ones count. */
+/** Among fewer runs, most may be thin by chance. They are then too weak only if one is starved and fewer than half pass. */
 const MIN_RUNS_FOR_SHARE = 10;
 
 export const isAboutFaults = ({ kind }: Pick<Obligation, 'kind'>) => kind === 'fault' || kind === 'fault-effect';
 
 /**
- * An obligation that leaves the run undecided has a `cause`, which says what other runs can do about it:
+ * The `cause` of a blocking obligation says what other runs can do about it:
  *
  *     chance        a fault never fired            partial: enough if another run meets it
  *     timing        a node was still recovering    starved
  *     starvation    no operation succeeded         starved if the faults are generated, and otherwise unknown
  *     defect        an event was malformed         unknown
+ *
+ * One without a cause gives unknown too, unless the faults are generated and few operations got an answer.
  */
 export function weighRun(
   { obligations: given = [], checks, exercise }: CheckedRun,
   origin: RunOrigin = {},
 ): WeighedRun {
   const { isGenerated = false, isFragment = false, isBorrowed = false } = origin;
+
+  // 1. Find the run's own gaps: the blocking obligations that it cannot leave to another run.
   const obligations = isFragment ? given.map(leaveToOtherRuns) : given;
   const { verdict } = decide(obligations);
-  /** What is open and cannot be left to another run. */
-  const own = verdict === 'unknown' ? obligations.filter((one) => isBlocking(one) && one.cause !== 'chance') : [];
+  const ownGaps = verdict === 'unknown' ? obligations.filter((one) => isBlocking(one) && one.cause !== 'chance') : [];
+  const hasOwnGaps = ownGaps.length > 0;
+
+  // 2. Decide whether it exercised too little. A fragment is meant to be small, so few answers alone do not count against it.
   const hasFewAnswers = exercise?.starved === true && countAnswers(exercise) < ENOUGH_ANSWERS;
-  const isThin =
-    own.length === 0
-      ? hasFewAnswers && !isFragment
-      : hasFewAnswers || own.every(({ cause }) => cause === 'starvation' || cause === 'timing');
-  const mayStarve =
-    isGenerated || (!isFragment && own.every((one) => one.cause === 'timing' || isOfIdleRule(one, checks)));
+  const lacksOnlyExercise = ownGaps.every(({ cause }) => cause === 'starvation' || cause === 'timing');
+  const isThin = hasOwnGaps ? hasFewAnswers || lacksOnlyExercise : hasFewAnswers && !isFragment;
 
+  // 3. Decide whether that is excusable. Generated faults may starve any run. Otherwise each gap must be one that varies by seed.
+  const variesBySeed = (one: Obligation) => one.cause === 'timing' || isOfIdleRule(one, checks);
+  const mayStarve = isGenerated || (!isFragment && ownGaps.every(variesBySeed));
   let standing: WeighedRun['standing'] = verdict;
-  if (verdict === 'unknown' && own.length === 0 && obligations.length > 0) standing = 'partial';
-  else if (own.length > 0 && isThin && mayStarve && !own.some(isDefect)) standing = 'starved';
+  if (verdict === 'unknown' && !hasOwnGaps && obligations.length > 0) standing = 'partial';
+  else if (hasOwnGaps && isThin && mayStarve && !ownGaps.some(isDefect)) standing = 'starved';
 
-  /** Returns an obligation as it counts among other runs. */
-  function share(one: Obligation): Obligation {
+  // 4. Restate the obligations as they count among other runs.
+  function restate(one: Obligation): Obligation {
     if (one.state !== 'open') return one;
-    // It stays open among the seeds of its scenario. Other fragments are other scenarios, which are not to blame.
-    if (standing === 'unknown' && own.includes(one)) return isFragment ? one : { ...one, cause: 'defect' };
-    if (isGenerated && hasFewAnswers && !isFragment && !isAboutFaults(one)) return { ...one, required: false };
-    return one.isRequiredOnce && !one.required && !isBorrowed ? { ...one, required: true, cause: 'chance' } : one;
+    // As a defect, the gap stays open even if another seed meets it. A fragment is merged with other scenarios, which are not to blame.
+    if (standing === 'unknown' && ownGaps.includes(one)) return isFragment ? one : { ...one, cause: 'defect' };
+    // A run that its generated faults kept from working demands nothing of the others, except that its faults occur.
+    const isStarvedByFaults = isGenerated && hasFewAnswers && !isFragment;
+    if (isStarvedByFaults && !isAboutFaults(one)) return { ...one, required: false };
+    // What is only a note in a single run may have to be met once in a search.
+    const mustBeMetOnce = one.isRequiredOnce && !one.required && !isBorrowed;
+    return mustBeMetOnce ? { ...one, required: true, cause: 'chance' } : one;
   }
-  return {
-    standing,
-    isThin,
-    obligations: obligations.filter((one) => one.required || !(isGenerated && isAboutFaults(one))).map(share),
-  };
+  // Each generated run has different faults, so a note about one means nothing among the others.
+  const isNoteOnGeneratedFault = (one: Obligation) => isGenerated && isAboutFaults(one) && !one.required;
+  return { standing, isThin, obligations: obligations.filter((one) => !isNoteOnGeneratedFault(one)).map(restate) };
 }
 
 const countAnswers = ({ operations }: RunExercise) => operations.tookEffect + operations.declined;
 
+/** A fragment may leave to other runs what it had too little work for, but not that its nodes serve and recover. */
 function leaveToOtherRuns(one: Obligation): Obligation {
   const isShared = one.cause === 'starvation' && one.kind !== 'serving' && one.kind !== 'recovery';
   return isShared ? { ...one, cause: 'chance' } : one;
@@ -129,7 +146,9 @@ export function mergeRuns(runs: readonly WeighedRun[], earlier = NO_RUNS): Merge
 }
 
 export function isMostlyStarved({ runs, pass, starved, thin }: MergedRuns): boolean {
-  return runs < MIN_RUNS_FOR_SHARE ? starved > 0 && 2 * pass < runs : 2 * thin > runs;
+  if (runs >= MIN_RUNS_FOR_SHARE) return 2 * thin > runs;
+  const haveFewPassed = 2 * pass < runs;
+  return starved > 0 && haveFewPassed;
 }
 
 const RUNS_DECIDE = obligate('search', 'every run is decided', '--seeds');

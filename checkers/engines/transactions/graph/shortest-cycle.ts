@@ -1,3 +1,14 @@
+/**
+ * A cycle of dependencies proves an anomaly, and the shortest is the easiest to read. This file runs a breadth-first search from each
+ * transaction, and limits each search to cycles that are shorter than the best so far.
+ *
+ * An edge's type is a set of bits. ww, wr and rw are Adya's dependencies, `so` is session order, and rt is real-time order. An `sw`
+ * edge counts as ww, but only under snapshot isolation. A helper is a vertex that stands for several transactions, so that one edge
+ * into it replaces an edge to each. Helpers are numbered after the transactions, and the edges out of them have the type `help`.
+ *
+ * The edges out of vertex a are those from `first[a]` up to `first[a + 1]`. Edge e leads to `to[e]`.
+ */
+
 import { type SearchBudget, spendSteps } from '../../../base/search-budget.js';
 import { findStronglyConnected } from './components.js';
 import {
@@ -37,7 +48,8 @@ export interface CycleSearchLimits {
   preferredStarts?: readonly number[];
 }
 
-/** Limits on the search for a shorter cycle in one component: per edge of the component, and in total. */
+/** The search for a shorter cycle in one component gets MIN_STEPS, and for the component's edges up to MAX_STEPS more. */
+const MIN_STEPS = 1e6;
 const STEPS_PER_EDGE = 20;
 const MAX_STEPS = 1e8;
 
@@ -55,6 +67,7 @@ export function findShortestCycle(
 ): GraphCycle | undefined {
   const { mask, isSingleRw, alternates } = pattern;
   if (alternates !== undefined) {
+    // Vertex a becomes 2a and 2a + 1, so the result's vertices are halved.
     const preferredStarts = limits.preferredStarts?.map((vertex) => 2 * vertex);
     const best = shortestIn(splitByRwState(graph, pattern), ALL_EDGE_TYPES, {
       ...limits,
@@ -63,10 +76,12 @@ export function findShortestCycle(
     return best && { ...best, vertices: best.vertices.map((vertex) => vertex >> 1) };
   }
   if (isSingleRw !== true) return shortestIn(graph, mask, limits);
+  // The search starts from every vertex, leaves it by an rw edge, and must return without another.
   const all = Int32Array.from({ length: graph.size }, (_, a) => a);
   return shortestAmong(createSearch(graph), all, EDGE_TYPE.rw, mask & ~EDGE_TYPE.rw, undefined, limits);
 }
 
+/** Every cycle lies within one strongly connected component. None has fewer than two steps. */
 function shortestIn(graph: DependencyGraph, mask: number, limits: CycleSearchLimits): GraphCycle | undefined {
   const search = createSearch(graph);
   let best: GraphCycle | undefined;
@@ -77,12 +92,21 @@ function shortestIn(graph: DependencyGraph, mask: number, limits: CycleSearchLim
   return best;
 }
 
-/** Splits each vertex a in two. An rw edge may leave vertex 2a, but not vertex 2a + 1. */
+/**
+ * Returns a graph whose cycles are those that match `alternates`. Whether an rw edge may come next depends on the previous edge, so
+ * each vertex a is split in two that remember it: an rw edge may leave 2a, but not 2a + 1.
+ *
+ *     a -wr-> b     becomes     2a -> 2b,  2a + 1 -> 2b          the same for `so` and rt, and under `snapshot` for ww and sw
+ *     a -rw-> b     becomes     2a -> 2b + 1
+ *     a -ww-> b     becomes     2a -> 2b + 1,  2a + 1 -> 2b + 1  under `prefix`
+ *
+ * So a -rw-> b -rw-> a, which is write skew, is no longer a cycle: it reaches 2b + 1 and cannot leave.
+ */
 function splitByRwState(
   { size, transactions, first, to, type }: DependencyGraph,
   { mask, alternates }: CyclePattern,
 ): DependencyGraph {
-  const allowsRwNext =
+  const typesBeforeRw =
     EDGE_TYPE.wr | EDGE_TYPE.so | EDGE_TYPE.rt | (alternates === 'snapshot' ? EDGE_TYPE.ww | EDGE_TYPE.sw : 0);
   return buildDependencyGraph(2 * size, 2 * transactions, (edge) => {
     for (let a = 0; a < size; a++) {
@@ -90,12 +114,14 @@ function splitByRwState(
         const b = to[e]!;
         const kind = type[e]!;
         if (!matchesEdgeMask(kind, mask)) continue;
+        // An edge out of a helper continues the previous edge, so it changes nothing about what may follow.
         if (kind === EDGE_TYPE.help) {
           edge(2 * a, 2 * b, kind);
           edge(2 * a + 1, 2 * b + 1, kind);
           continue;
         }
-        const allowingKinds = kind & mask & allowsRwNext;
+        // An edge may have several types, and each gets its own copies.
+        const allowingKinds = kind & mask & typesBeforeRw;
         const forbidsRwNext = alternates === 'prefix' && (kind & EDGE_TYPE.ww) !== 0;
         for (const from of [2 * a, 2 * a + 1]) {
           if (allowingKinds !== 0) edge(from, 2 * b, allowingKinds);
@@ -120,16 +146,13 @@ function shortestAmong(
 ): GraphCycle | undefined {
   let found = best;
   const edges = search.restrictTo(component);
-  let stepsLeft = acceptFirst ? 0 : 1e6 + Math.min(STEPS_PER_EDGE * edges, MAX_STEPS);
+  let stepsLeft = acceptFirst ? 0 : MIN_STEPS + Math.min(STEPS_PER_EDGE * edges, MAX_STEPS);
   for (const starts of [preferredStarts, component]) {
     for (const start of starts) {
-      if (start >= search.transactions) continue;
-      const steps = search.from(
-        start,
-        firstMask,
-        restMask,
-        Math.min(found?.vertices.length ?? Infinity, maxLength + 1),
-      );
+      const isHelper = start >= search.transactions;
+      if (isHelper) continue;
+      const shorterThan = Math.min(found?.vertices.length ?? Infinity, maxLength + 1);
+      const steps = search.from(start, firstMask, restMask, shorterThan);
       spendSteps(budget, steps, 'looking for the shortest cycle');
       stepsLeft -= steps;
       found = search.found() ?? found;
@@ -147,6 +170,7 @@ type Search = ReturnType<typeof createSearch>;
  */
 function createSearch({ size, transactions, first, to, type, label }: DependencyGraph) {
   const componentOf = new Int32Array(size);
+  /** For each vertex, the last search (`round`) that reached it. That saves clearing the array between searches. */
   const seenIn = new Int32Array(size);
   /** For each vertex, the edge and the vertex from which the search reached it. */
   const parentEdge = new Int32Array(size);
@@ -210,6 +234,7 @@ function createSearch({ size, transactions, first, to, type, label }: Dependency
           steps += first[a + 1]! - first[a]!;
           for (let e = first[a]!; e < first[a + 1]!; e++) {
             const b = to[e]!;
+            // `help` is 0, so no test of bits can match it.
             const isWanted = mask === EDGE_TYPE.help ? type[e] === EDGE_TYPE.help : (type[e]! & mask) !== 0;
             if (!isWanted || componentOf[b] !== componentId) continue;
             if (b === start) {

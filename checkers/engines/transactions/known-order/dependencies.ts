@@ -3,6 +3,16 @@
  * follow it in an unknown order (version-index.ts). `order` lists the versions of all keys, and `run[i]` is the index at which the
  * run of `order[i]` starts. A version's author is the committed transaction that wrote it, or -1 if that is unknown. Edges skip
  * such versions. A helper is a vertex that stands for several transactions, so that one edge into it replaces an edge to each.
+ *
+ * A position is an index into `order`. Key k has the positions from `first[k]` up to `first[k + 1]`, and its ordered prefix ends
+ * before `orderedEnd[k]`. For one key, with a to e as transactions:
+ *
+ *     position        0   1   2  |  3   4  |  5        the ordered prefix, and two unordered runs
+ *     author          a  -1   b  |  c   d  |  e
+ *     nextAuthorAt    2   2  -1  |  4  -1  | -1
+ *
+ * That gives a -ww-> b and c -ww-> d, and through a helper b -ww-> c and b -ww-> e. A reader of position 0 gets an rw edge to b,
+ * and a reader of position 2 gets rw edges to c and e. No edge orders c and e.
  */
 
 import { MICRO_OP, type Transactions } from '../../../../src/history/transactions/model.js';
@@ -64,44 +74,66 @@ export function findUnorderedRuns({
   author,
 }: VersionIndex): UnorderedRuns {
   const { keys, count } = transactions;
-  const at = new Int32Array(keys + 1);
+  const firstRun = new Int32Array(keys + 1);
   const authors: number[] = [];
   const helper = new Int32Array(keys).fill(-1);
   const lastOrderedAuthor = new Int32Array(keys).fill(-1);
   const firstAuthoredAt = new Int32Array(keys).fill(-1);
   const nextAuthorAt = new Int32Array(order.length).fill(-1);
-  let helpers = 0;
-  for (let k = 0; k < keys; k++) {
-    // Scan backward, tracking the next position in this run that has an author.
+  const authorAt = (position: number) => author[order[position]!]!;
+
+  /** Fills in `nextAuthorAt`, `lastOrderedAuthor` and `firstAuthoredAt` for a key, in one backward scan. */
+  function linkAuthors(k: number): void {
+    /** The nearest later position in the same run that has an author. */
     let nextAuthored = -1;
     for (let i = first[k + 1]! - 1; i >= first[k]!; i--) {
-      if (i + 1 < first[k + 1]! && run[i + 1] !== run[i]) nextAuthored = -1;
-      const writerTx = author[order[i]!]!;
-      nextAuthorAt[i] =
-        nextAuthored >= 0 && author[order[nextAuthored]!] === writerTx ? nextAuthorAt[nextAuthored]! : nextAuthored;
+      const isLastOfEarlierRun = i + 1 < first[k + 1]! && run[i + 1] !== run[i];
+      if (isLastOfEarlierRun) nextAuthored = -1;
+      const writerTx = authorAt(i);
+      const isSameAuthorNext = nextAuthored >= 0 && authorAt(nextAuthored) === writerTx;
+      nextAuthorAt[i] = isSameAuthorNext ? nextAuthorAt[nextAuthored]! : nextAuthored;
       if (writerTx < 0) continue;
       nextAuthored = i;
       if (i >= orderedEnd[k]!) continue;
       if (lastOrderedAuthor[k]! < 0) lastOrderedAuthor[k] = writerTx;
       firstAuthoredAt[k] = i;
     }
+  }
+
+  /** Returns the first known author of the run that starts at this position, or -1. */
+  function firstAuthorOfRun(start: number): number {
+    if (authorAt(start) >= 0) return authorAt(start);
+    return nextAuthorAt[start]! >= 0 ? authorAt(nextAuthorAt[start]!) : -1;
+  }
+
+  /** Appends the first authors of a key's unordered runs to `authors`, in ascending order and each once. */
+  function addRunAuthors(k: number): void {
     const runAuthors: number[] = [];
     for (let i = orderedEnd[k]!; i < first[k + 1]!; i++) {
-      if (run[i] !== i) continue;
-      const writerTx = author[order[i]!]!;
-      const next = writerTx >= 0 ? writerTx : nextAuthorAt[i]! >= 0 ? author[order[nextAuthorAt[i]!]!]! : -1;
-      if (next >= 0 && next !== lastOrderedAuthor[k]) runAuthors.push(next);
+      const startsRun = run[i] === i;
+      if (!startsRun) continue;
+      const writerTx = firstAuthorOfRun(i);
+      // The last ordered author gets an edge to all of these, which must not lead back to itself.
+      if (writerTx >= 0 && writerTx !== lastOrderedAuthor[k]) runAuthors.push(writerTx);
     }
     runAuthors.sort((a, b) => a - b);
-    for (const [i, next] of runAuthors.entries()) if (i === 0 || runAuthors[i - 1] !== next) authors.push(next);
-    at[k + 1] = authors.length;
-    const runs = at[k + 1]! - at[k]!;
+    for (const [i, writerTx] of runAuthors.entries())
+      if (i === 0 || runAuthors[i - 1] !== writerTx) authors.push(writerTx);
+  }
+
+  let helpers = 0;
+  for (let k = 0; k < keys; k++) {
+    linkAuthors(k);
+    addRunAuthors(k);
+    firstRun[k + 1] = authors.length;
+    const runs = firstRun[k + 1]! - firstRun[k]!;
+    // A single run is reached by a direct edge. Otherwise each has a helper in both chains.
     if (runs < 2) continue;
     helper[k] = count + helpers;
     helpers += runs * 2;
   }
   return {
-    first: at,
+    first: firstRun,
     author: Int32Array.from(authors),
     helper,
     helpers,
@@ -135,38 +167,49 @@ function visitVersions(
 function visitReads(index: VersionIndex, unordered: UnorderedRuns, edge: EdgeSink): void {
   const { transactions, author, source, order, orderedEnd, position, version } = index;
   const { count, first, micro, key } = transactions;
-  /** For each key, the unordered run that the current transaction starts. */
+  /** For each key k, the unordered run that the transaction `ownRunOwner[k]` starts. That saves clearing it for each transaction. */
   const ownRun = new Int32Array(transactions.keys);
-  const stamp = new Int32Array(transactions.keys).fill(-1);
+  const ownRunOwner = new Int32Array(transactions.keys).fill(-1);
   for (let t = 0; t < count; t++) {
-    let readsLast = false;
+    let hasRecordedOwnRuns = false;
     for (let op = first[t]!; op < first[t + 1]!; op++) {
+      // The version that was read. Any other negative number stands for the initial state, which precedes all positions.
       const v = source[op]!;
       if (v === NO_EXTERNAL_READ) continue;
       const k = key[op]!;
       const writerTx = v >= 0 ? author[v]! : -1;
       if (writerTx >= 0 && writerTx !== t) edge(writerTx, t, EDGE_TYPE.wr);
-      const at = v >= 0 ? position[v]! : -1;
-      const next = v >= 0 ? unordered.nextAuthorAt[at]! : unordered.firstAuthoredAt[k]!;
-      if (next >= 0) {
-        const writerTx = author[order[next]!]!;
-        if (writerTx !== t) edge(t, writerTx, EDGE_TYPE.rw);
-      } else if (unordered.first[k + 1]! > unordered.first[k]! && at < orderedEnd[k]!) {
-        if (!readsLast) recordOwnRuns(t);
-        readsLast = true;
-        addEdgesToUnorderedRuns(unordered, k, t, stamp[k] === t ? ownRun[k]! : -1, EDGE_TYPE.rw, edge);
+
+      // The reader precedes the next author in the same run.
+      const readAt = v >= 0 ? position[v]! : -1;
+      const nextAt = v >= 0 ? unordered.nextAuthorAt[readAt]! : unordered.firstAuthoredAt[k]!;
+      if (nextAt >= 0) {
+        const overwriter = author[order[nextAt]!]!;
+        if (overwriter !== t) edge(t, overwriter, EDGE_TYPE.rw);
+        continue;
       }
+
+      // At the end of the ordered prefix, it precedes the unordered runs. At the end of another run, nothing is known to follow.
+      const hasUnorderedRuns = unordered.first[k + 1]! > unordered.first[k]!;
+      const isInOrderedPrefix = readAt < orderedEnd[k]!;
+      if (!hasUnorderedRuns || !isInOrderedPrefix) continue;
+      if (!hasRecordedOwnRuns) recordOwnRuns(t);
+      hasRecordedOwnRuns = true;
+      addEdgesToUnorderedRuns(unordered, k, t, ownRunOwner[k] === t ? ownRun[k]! : -1, EDGE_TYPE.rw, edge);
     }
   }
 
+  /** Notes the unordered runs that t starts, because an edge to one of those would lead from t to itself. */
   function recordOwnRuns(t: number): void {
     for (let op = first[t]!; op < first[t + 1]!; op++) {
       if (micro[op] !== MICRO_OP.write) continue;
       const k = key[op]!;
-      if (stamp[k] === t || (version[op]! >= 0 && position[version[op]!]! < orderedEnd[k]!)) continue;
+      if (ownRunOwner[k] === t) continue;
+      const isInOrderedPrefix = version[op]! >= 0 && position[version[op]!]! < orderedEnd[k]!;
+      if (isInOrderedPrefix) continue;
       const run = runOf(unordered, k, t);
       if (run < 0) continue;
-      stamp[k] = t;
+      ownRunOwner[k] = t;
       ownRun[k] = run;
     }
   }
@@ -202,6 +245,7 @@ function addEdgesToUnorderedRuns(
     if (unordered.author[from] !== t) edge(t, unordered.author[from]!, kind);
   } else if (ownRun < 0) edge(t, helper, kind);
   else {
+    // The forward chain leads to the runs after its own, and the backward chain to those before.
     if (ownRun + 1 < runs) edge(t, helper + ownRun + 1, kind);
     if (ownRun > 0) edge(t, helper + runs + ownRun - 1, kind);
   }
