@@ -8,7 +8,7 @@ import { interpretClass, type ReplyMeaning } from '../calls/classify-reply.js';
 import { operationClassesOf } from '../calls/operation-classes.js';
 import { operationEffectsOf, UNANSWERED } from '../calls/operation-effects.js';
 import { clientOperationsOf, ENDED_OK } from '../calls/operations.js';
-import { clientRepliesOf } from '../calls/replies.js';
+import { repliedOperationsOf } from '../calls/replies.js';
 import { faultImpactOf } from '../faults/fault-impact.js';
 import { faultLookupOf } from '../faults/fault-lookup.js';
 import { addressedMemberOf, askedMembersOf } from '../members/asked-members.js';
@@ -206,13 +206,3 @@ export function hasWaitedOut(history: History, failed: readonly number[]): boole
   const length = history.time[end[calm.at(-1)!]] - history.time[invoke[calm[0]]];
   return calm.length >= MIN_RECOVERY_ATTEMPTS && length >= MIN_PATIENCE_SHARE * (history.header.patience ?? Infinity);
 }
-
-/** The operations that got another reply than an error, such as a redirect or a late result. */
-const repliedOperationsOf = oncePerHistory(
-  (history) =>
-    new Set(
-      clientRepliesOf(history).flatMap(({ row, operation }) =>
-        history.types[history.type[row]] === 'error' ? [] : operation,
-      ),
-    ),
-);

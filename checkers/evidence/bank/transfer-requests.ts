@@ -4,7 +4,7 @@ import { ownFieldAt } from '../../../src/history/meaning.js';
 import type { ExactNumber } from '../../../src/support/exact-numbers.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../calls/operations.js';
-import { clientRepliesOf, findLateReplies } from '../calls/replies.js';
+import { findLateReplies, repliedOperationsOf } from '../calls/replies.js';
 import { inferredNameOf, inferUpdate } from './updates.js';
 
 /** The arguments of a transfer, deposit or withdrawal. */
@@ -79,22 +79,13 @@ function hasSameTerms(a: TransferTerms, b: TransferTerms): boolean {
   return a.operation === b.operation && a.amount === b.amount && a.account === b.account && a.to === b.to;
 }
 
-const answeredOperationsOf = oncePerHistory(
-  (history) =>
-    new Set(
-      clientRepliesOf(history).flatMap(({ row, operation }) =>
-        history.types[history.type[row]] === 'error' ? [] : operation,
-      ),
-    ),
-);
-
 /**
  * If one ID is used for different transfers, it belongs to the request that reaches a node first, which need not be the one that
  * was sent first. Returns how strongly the replies suggest that for an operation: a result most, and a definite error least.
  */
 function rankClaim(history: History, operation: number): number {
   const ending = clientOperationsOf(history).ending[operation];
-  if (ending === ENDED_OK || answeredOperationsOf(history).has(operation)) return 2;
+  if (ending === ENDED_OK || repliedOperationsOf(history).has(operation)) return 2;
   return ending === ENDED_FAIL ? 0 : 1;
 }
 

@@ -67,6 +67,16 @@ export const clientRepliesOf: (history: History) => readonly ObservedReply[] = o
   return replies;
 });
 
+/** The operations that got another reply than an error, such as a redirect or a late result. */
+export const repliedOperationsOf = oncePerHistory(
+  (history) =>
+    new Set(
+      clientRepliesOf(history).flatMap(({ row, operation }) =>
+        history.types[history.type[row]] === 'error' ? [] : operation,
+      ),
+    ),
+);
+
 /** Returns true if the reply is an error that guarantees that the request had no effect and never will. */
 export function isDefiniteErrorReply(history: History, { row }: ObservedReply): boolean {
   return history.types[history.type[row]] === 'error' && isDefiniteError(history.body(row).code);
