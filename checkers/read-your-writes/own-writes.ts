@@ -1,5 +1,5 @@
 /**
- * A session is a list of steps, one for each completed operation of a client. A step has the writes that it made, and the `state`
+ * A session is a list of steps, one for each successful operation of a client. A step has the writes that it made, and the `state`
  * that its reply reflects. If the reply has only a balance, several sets of writes may explain it, and the state is `unclear`. The
  * balance can still show that an own write is missing (`lacksOwnWrites`), or fit the client's own writes (`matchesOwnWrites`).
  */

@@ -5,7 +5,7 @@
  *     c1 reads 105               all three would give 107, so the shortfall is 2, and only write 2 explains that
  *
  * The state is then "up to write 1, and the extra write 3". It is `unclear` if no single subset explains the balance, and `silent`
- * if the reply shows nothing about it.
+ * if the reply to an update has no balance and proves nothing else.
  */
 
 import type { History } from '../../../src/history/history.js';

@@ -52,7 +52,6 @@ export const ownershipTimelineOf: (history: History) => OwnershipTimeline = once
   const signs = findOwnershipSigns(history).map(({ row, account, group }) => ({ row, account, to: group }));
   for (const move of [...reported, ...signs].sort((a, b) => a.row - b.row)) {
     const from = ofAccount(move.account);
-    // Most signs only confirm the current owner.
     const confirmsOwner = from === move.to && untrackedAccountsOf(history).has(move.account);
     if (confirmsOwner) continue;
     const accountMove = { from, ...move };

@@ -66,7 +66,7 @@ export const progress: Checker = {
  * An operation ends as ok, as failed, with an unknown outcome (`ENDED_INFO`), or never (`PENDING`). One that timed out is a
  * violation only if nothing excuses it. The loop below tries these excuses in order:
  *
- * 1. Its step in the scenario says what should become of it.
+ * 1. It is a `raw` request to a user's system, and its step in the scenario says what should become of it.
  * 2. A fault overlapped it.
  * 3. Its client gave up before `limits.patience` had passed.
  * 4. The system may ignore requests, which gives a warning.

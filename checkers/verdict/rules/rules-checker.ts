@@ -1,6 +1,6 @@
 /**
- * Runs a user's rules on a history. A rule is a function that throws if it is violated. An `always` rule is called for each operation,
- * and an `eventually` rule once, with the final reads.
+ * Runs a user's rules on a history. A rule is a function that throws, or returns a complaint, if it is violated. An `always` rule is
+ * called for each operation, and an `eventually` rule once, with the final reads.
  *
  * A rule that does not throw may simply have tested nothing. So it is replayed, to learn how much its silence means. For the rule
  * `if (op.type === 'book') assert(op.result.seat > 0)`:

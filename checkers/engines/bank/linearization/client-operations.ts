@@ -76,7 +76,6 @@ function sourceLineOf(operations: ClientOperations, operation: number): { line?:
 
 /** Returns `unknown` if a reply does not say whether the transfer was applied. The search then decides that by the balances. */
 function readTransferResult(response: Record<string, unknown>): TransferOp['result'] {
-  // A reply with the field `from` counts as an acknowledgment too.
   if (response.result === 'applied' || response.from !== undefined) return 'applied';
   return response.result === 'refused' ? 'refused' : 'unknown';
 }

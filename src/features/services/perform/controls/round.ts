@@ -65,7 +65,7 @@ export interface Round extends TrialMode {
    * may leave the service stuck, and when a timeout has been recorded despite the repetitions.
    */
   repeatsTimeouts: boolean;
-  /** The tests that were given up, because the step at which they should intervene no longer occurs in the serial runs. */
+  /** The tests that were given up, because not every serial run has the step at which they should intervene. */
   withdrawn: TrialTest[];
   /** The index of the latest observation in the history. */
   lastEvent: number;
