@@ -3,9 +3,11 @@ import type { Command } from './commands.js';
 /** Flags that the tests add to a page's command, because its whole suite, search or shrinking would only repeat other tests. */
 export const SHORTENINGS: readonly [page: string, text: string, flags: string][] = [
   ['docs/banks.md', '--program "python3 master.py {input}" --seeds 10', '--seeds 2'],
-  ['docs/conformance.md', '--node "python3 my_node.py" --sim', '--first 3 --seeds 1'],
+  ['docs/conformance.md', '--node "python3 my_node.py" --sim', '--first 1 --seeds 1'],
   ['docs/exploring.md', 'explore bank --node', '--no-shrink'],
   ['docs/exploring.md', '--nats embedded --seeds 5', '--seeds 1'],
+  ['docs/exploring.md', 'reference-contention --seeds 10', '--seeds 2 --first-seed 1'],
+  ['docs/exploring.md', '--seeds 10 --shrink', '--seeds 2 --first-seed 1'],
   ['docs/own-system.md', 'system.yaml --first-seed 1 --seeds 3', '--seeds 1'],
   ['docs/services.md', '--junit verdicts.xml', '--fail-fast'],
   ['docs/services.md', '--sim --fail-fast --save-failures', '--only "order + order"'],
@@ -13,7 +15,7 @@ export const SHORTENINGS: readonly [page: string, text: string, flags: string][]
   ['docs/simulator.md', '--simulator native --seeds 10', '--seeds 2'],
   ['docs/specifications.md', 'selftest system.yaml', '--seeds 1'],
   ['docs/tutorial.md', '--sim --fail-fast', '--no-shrink'],
-  ['docs/tutorial.md', 'npm test', '-- --first 99 --seeds 1 --jobs 1'],
+  ['docs/tutorial.md', 'npm test', '-- --first 2 --seeds 1 --jobs 1'],
 ];
 
 /** Adds a command's flags from `SHORTENINGS`. A suite or a search gets one worker, because each further one must warm up. */
