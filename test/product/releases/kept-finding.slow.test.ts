@@ -9,9 +9,11 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { probeProgram, testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
+import { skipConfirmations } from '../../support/run/skip-confirmations.js';
 
 const testService = testUnlessMissing(probeNativeLink(), probeProgram('Redis', '.', 'redis-server', '--version'));
 
+skipConfirmations();
 const folder = mkdtempSync(join(tmpdir(), 'kept-finding-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
