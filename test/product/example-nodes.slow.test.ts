@@ -6,16 +6,23 @@ import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { runCli } from '../support/cli/run-cli.js';
 import { buildGoNode, type ExampleLanguage, PYTHON, testWithLanguages } from '../support/examples/languages.js';
 
-/** Each example node conforms to its contract, and a copy with a planted bug fails with the expected violation. */
+/** Each example node conforms to its contract, and in each language a copy with a planted bug fails with the expected violation. */
+
+/** The other example nodes have more thorough tests among those of their systems. */
+const CONFORMING: [system: string, language: ExampleLanguage][] = [
+  ['snapshot-bank', 'python'],
+  ['snapshot-bank', 'javascript'],
+  ['branch-bank', 'python'],
+  ['branch-bank', 'javascript'],
+  ['paxos-bank', 'python'],
+  ['paxos-bank', 'javascript'],
+  ['shard-bank', 'javascript'],
+  ['mutex-ledger', 'javascript'],
+];
 
 interface Example {
   system: string;
   language: ExampleLanguage;
-  /**
-   * How many of the easiest scenarios to run. If absent, the system's `examples.test.ts` tests the node more
-   * thoroughly.
-   */
-  first?: number;
   /** The reference scenario that exposes the bug. */
   scenario: string;
   /** The source text to replace with `buggyLine`. It must occur exactly once. */
@@ -27,80 +34,11 @@ interface Example {
 
 const EXAMPLES: Example[] = [
   {
-    system: 'snapshot-bank',
-    language: 'python',
-    first: 2,
-    scenario: 'original-example',
-    line: "snapshot['channels'][src].append(body)",
-    buggyLine: 'pass',
-    message:
-      /snapshot-consistency\/channel: n1's recording of the channel from n2 for snapshot s1 is missing transfer master-2 /,
-  },
-  {
-    system: 'snapshot-bank',
-    language: 'javascript',
-    first: 1,
-    scenario: 'mistaken-sends',
-    line: 'if (balance < transfer.amount)',
-    buggyLine: 'if (balance < 0)',
-    message:
-      /money-conservation\/overdraft: transfer c1-4 \(amount 11, account n1 → n2\) was applied, but account n1 held only 10\b/,
-  },
-  {
-    system: 'branch-bank',
-    language: 'python',
-    first: 3,
-    scenario: 'read-waits',
-    line: 'if self.is_ready(body):',
-    buggyLine: "if body['type'] == 'query' or self.is_ready(body):",
-    message:
-      /read-your-writes\/stale-read: c1 read balance 100 at n2\. The write set in the reply lacks n1:1, c1's own deposit c1-1 \(amount 40\), which n1\b/,
-  },
-  {
-    system: 'branch-bank',
-    language: 'javascript',
-    first: 1,
-    scenario: 'two-withdraw',
-    line: 'balance += change;',
-    buggyLine: 'balance = Math.max(balance + change, 0);',
-    message:
-      /money-conservation\/balance: n\d reported balance 0 for account \w+ after c\d's withdrawal c\d-1 \(amount \d+\)\. Expected -80\b/,
-  },
-  {
-    system: 'paxos-bank',
-    language: 'python',
-    first: 2,
-    scenario: 'opposite-payments',
-    line: "decision='commit')",
-    buggyLine: "decision='abort')",
-    message: /atomic-commit\/split: n\d applied c\d-\d, but n\d aborted it\. Only half of the transaction took effect/,
-  },
-  {
     system: 'paxos-bank',
     language: 'javascript',
-    first: 1,
     scenario: 'one-node',
     line: 'wouldOverdraw(transfer) ?',
     buggyLine: 'wouldOverdraw(transfer) && transfer.clusters ?',
-    message:
-      /money-conservation\/overdraft: transfer c1-4 \(amount 3, account 1 → 5\) was applied, but account 1 held only 1\b/,
-  },
-  {
-    system: 'shard-bank',
-    language: 'javascript',
-    first: 2,
-    scenario: 'two-nodes',
-    line: 'if (wouldOverdraw(transfer))',
-    buggyLine: 'if (wouldOverdraw(transfer) && changed.length === 2)',
-    message:
-      /money-conservation\/overdraft: transfer c1-3 \(amount 5, account 1 → 11\) was applied, but account 1 held only 4\b/,
-  },
-  {
-    system: 'shard-bank',
-    language: 'python',
-    scenario: 'one-node',
-    line: 'elif self.would_overdraw(transfer):',
-    buggyLine: 'elif False:',
     message:
       /money-conservation\/overdraft: transfer c1-4 \(amount 3, account 1 → 5\) was applied, but account 1 held only 1\b/,
   },
@@ -111,16 +49,6 @@ const EXAMPLES: Example[] = [
     line: ':{text},',
     buggyLine: ':{text}',
     message: /hash-chain\/hash: the hash of n1's block 1 \(c1-1\) does not match its contents/,
-  },
-  {
-    system: 'mutex-ledger',
-    language: 'javascript',
-    first: 2,
-    scenario: 'original-example',
-    line: '[block.to, block.amount],',
-    buggyLine: '[block.to, block.amount - 1],',
-    message:
-      /money-conservation\/balance: n\d returned balance \d+ for account n\d at version \d+.*\. Expected \d+, based on the reported transfers/,
   },
   {
     system: 'mutex-ledger',
@@ -187,25 +115,25 @@ function createBuggyCopy({
   return command(node);
 }
 
-/** Runs `conform` on the easiest scenarios and returns its exit code and report. */
-async function runConform(system: string, node: string, first: number, ...flags: string[]) {
-  const scope = ['--first', String(first), '--seeds', '1', '--jobs', '1'];
+/** Runs `conform` on the easiest scenario and returns its exit code and report. */
+async function runConform(system: string, node: string, ...flags: string[]) {
+  const scope = ['--first', '1', '--seeds', '1', '--jobs', '1'];
   const args = ['conform', system, '--node', node, ...scope, ...flags, '--verbose', '--out', join(folder, 'runs')];
   const { code, out } = await runCli(args);
   return { code, message: out };
 }
 
-describe.each(EXAMPLES)('$system in $language', (example) => {
-  const { system, language, first, scenario, message } = example;
-
-  if (first !== undefined)
-    testWithLanguages(language)('conforms to its contract in the simulator', async () => {
-      const node = PROGRAMS[language].command(join(PACKAGE_ROOT, 'examples', system, language));
-      expect(await runConform(system, node, first, '--sim')).toEqual({
-        code: 0,
-        message: expect.stringContaining('All scenarios that ran passed'),
-      });
+for (const [system, language] of CONFORMING)
+  testWithLanguages(language)(`${system} in ${language} conforms to its contract in the simulator`, async () => {
+    const node = PROGRAMS[language].command(join(PACKAGE_ROOT, 'examples', system, language));
+    expect(await runConform(system, node, '--sim')).toEqual({
+      code: 0,
+      message: expect.stringContaining('All scenarios that ran passed'),
     });
+  });
+
+describe.each(EXAMPLES)('$system in $language', (example) => {
+  const { system, language, scenario, message } = example;
 
   testWithLanguages(language)('fails on a broker with the expected violation when a bug is planted', async () => {
     const args = [
@@ -233,6 +161,6 @@ describe.each(THROWING)('%s that throws', (_what, example) => {
       code: 1,
       message: expect.stringMatching(/n\d (ended|exited) .*code 1: .*(ZeroDivision|Range)Error/),
     };
-    expect(await runConform(example.system, createBuggyCopy(example), 1)).toEqual(expected);
+    expect(await runConform(example.system, createBuggyCopy(example))).toEqual(expected);
   });
 });

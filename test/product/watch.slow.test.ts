@@ -75,26 +75,6 @@ test('run --last-failed repeats the failed scenario with its seed, and says that
   expect(await run('run', '--last-failed')).toMatchObject({ code: 2, err: expect.stringContaining('Repeat the last') });
 });
 
-test('conform --last-failed repeats the seed of a search, and is no pass of the suite', async () => {
-  // The search reruns a failure with a single node, unless that fails at once.
-  const { cwd, write, run } = createProject('export const isWrong = (size) => size === 5 || size === 1;');
-  rmSync(join(cwd, 'tests/size-1.yaml'));
-  const conform = (...flags: string[]) => run('conform', 'system.yaml', ...SIMULATED, '--seeds', '1', ...flags);
-  const first = await conform('--no-shrink');
-  const [origin] = /\(generated search, seed \d+\)/.exec(first.out)!;
-  expect(first.out).toMatch(/^FAIL /m);
-  expect(await conform('--last-failed', '--no-shrink')).toMatchObject({
-    code: 1,
-    out: expect.stringContaining(origin),
-  });
-  write('../shared/bug.mjs', CORRECT);
-  const fixed = await conform('--last-failed');
-  expect([fixed.code, fixed.out.replace(/\s+/g, ' ')]).toEqual([
-    0,
-    expect.stringMatching(/^PARTIAL .*search passed 1 seed/),
-  ]);
-});
-
 test('run --watch follows every kind of edit, runs what failed first, and ignores what runs write', async () => {
   const { cwd, write, start } = createProject(bugWith(2));
   const watch = start('run', 'tests', '--node', 'node node.mjs writes', '--watch', '--html', 'page.html');

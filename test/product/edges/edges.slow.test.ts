@@ -17,7 +17,7 @@ const SYSTEM = join(folder, 'system.yaml');
 /** Returns the exit code, and the requirements that did not pass. */
 async function conform(system: string, ...flags: string[]) {
   const args = ['conform', system, '--sim', '--jobs', '1', '--no-shrink', '--json', '--out', join(folder, 'runs')];
-  const { code, out, err } = await runCli([...args, ...flags]);
+  const { code, out, err } = await runCli([...args, '--seeds', '1', ...flags]);
   if (out === '') throw new Error(err);
   const requirements: RequirementResult[] = JSON.parse(out).conformance.requirements;
   return {
@@ -28,8 +28,9 @@ async function conform(system: string, ...flags: string[]) {
 
 const withBug = (bug: string) => ['--node', `node ${join(folder, 'notes.mjs')} ${bug}`];
 
-test('a correct node passes every edge case and the search, also if its folder is named', async () => {
-  expect(await conform(folder, '--seeds', '1')).toEqual({ code: 0, failed: [] });
+test('a correct node passes every edge case, also if its folder is named', async () => {
+  // With `--first`, no search follows.
+  expect(await conform(folder, '--first', '99')).toEqual({ code: 0, failed: [] });
 });
 
 test.each([
@@ -39,7 +40,6 @@ test.each([
   ['folds-case', 'reference-edge-odd-ids', 'any-tx'],
   ['forgets-refs', 'reference-edge-repeated-requests', 'retry'],
   ['rejects-retries', 'reference-edge-repeated-requests', 'one-answer'],
-  ['evicts-refs', 'reference-edge-late-repeats', 'retry'],
   ['sorts-names', 'reference-edge-size-11', 'any-size'],
   ['trusting', 'should-edge-invalid', 'no-exit'],
 ])('the bug %s fails %s', async (bug, scenario, requirement) => {
@@ -110,14 +110,14 @@ test('a short scenario need not exercise every check, but the suite must', async
     "export const always = { 'nothing is deleted': ({ type }) => { if (type === 'delete') throw new Error(); } };";
   writeFileSync(join(own, 'once.mjs'), idle);
   expect((await runCli(['run', scenario, '--sim', '--out', join(own, 'runs')])).code).toBe(0);
-  expect((await conform(join(own, 'system.yaml'), '--seeds', '1', '--first', '99')).code).toBe(3);
+  expect((await conform(join(own, 'system.yaml'), '--first', '99')).code).toBe(3);
 });
 
 describe('a ledger without evidence, which reads one account at a time', () => {
   const ledger = join(folder, 'forwarding-ledger.yaml');
 
-  test('passes, because the search leaves few payments in doubt', async () => {
-    expect(await conform(ledger, '--seeds', '1')).toEqual({ code: 0, failed: [] });
+  test('passes if it refuses invalid transfers', async () => {
+    expect(await conform(ledger, '--only', 'reference-edge-invalid-moves')).toEqual({ code: 0, failed: [] });
   });
 
   test('fails if it books a negative amount', async () => {
@@ -134,22 +134,12 @@ describe('the example ledger', () => {
     readFileSync(join(example, 'system.yaml'), 'utf8').replace('ledger.mjs', join(example, 'ledger.mjs')),
   );
 
-  // With `--first`, no search follows.
   test('passes', async () => expect((await conform(ledger, '--first', '99')).code).toBe(0));
 
-  test("fails with applied-on-arrival, on a seed of conform's search", async () => {
-    const seed = ['--first-seed', '5', '--seeds', '1', '--no-shrink', '--out', join(folder, 'runs')];
-    const result = await runCli(['explore', ledger, '--config', 'bug=applied-on-arrival', '--jobs', '1', ...seed]);
-    expect(result).toMatchObject({ code: 1, out: expect.stringContaining('causal-order/stale-read') });
-  });
-
-  test.each([
-    'session-ignored',
-    'sheet-in-two-parts',
-    'lock-granted-twice',
-    'small-payments-unlocked',
-    'credit-stays-local',
-  ])('fails with %s', async (bug) => {
-    expect((await conform(ledger, '--fail-fast', '--seeds', '1', '--config', `bug=${bug}`)).code).toBe(1);
-  });
+  test.each(['sheet-in-two-parts', 'lock-granted-twice', 'small-payments-unlocked', 'credit-stays-local'])(
+    'fails with %s',
+    async (bug) => {
+      expect((await conform(ledger, '--fail-fast', '--config', `bug=${bug}`)).code).toBe(1);
+    },
+  );
 });

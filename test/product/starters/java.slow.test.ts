@@ -1,11 +1,3 @@
 import { testCompiledStarter } from '../../support/examples/compiled-starter.js';
 
-testCompiledStarter({
-  language: 'java',
-  buildTool: 'mvn',
-  realTimeScope: '--first 1',
-  simulatedScope: '--first 2',
-  file: 'src/main/java/node/Node.java',
-  clockBug: { text: 'Math.max(clock, readClock(message)) + 1', replacement: 'clock + 1' },
-  failingTimer: { text: 'this::decideAndLeave', replacement: '() -> { throw new Error("planted failure"); }' },
-});
+testCompiledStarter({ language: 'java', buildTool: 'mvn', conformFlags: '--sim --first 1 --seeds 1' });

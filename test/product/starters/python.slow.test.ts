@@ -1,7 +1,6 @@
 import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { BANK_SYSTEMS } from '../../../src/banks/registry.js';
 import { discardPooledProcesses } from '../../../src/features/simulators/lockstep/pool.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
@@ -12,7 +11,8 @@ symlinkSync(join(PACKAGE_ROOT, 'node_modules'), join(folder, 'node_modules'));
 afterEach(discardPooledProcesses);
 afterAll(() => rmSync(folder, { recursive: true }));
 
-for (const system of [...Object.keys(BANK_SYSTEMS), 'broadcast', 'lin-kv'])
+// The starters of the banks are copies of the example nodes. That of shard-bank also has a client.
+for (const system of ['mutex-ledger', 'shard-bank', 'broadcast', 'lin-kv'])
   testWithLanguages('python without nats-py')(`the Python starter of ${system} passes its scenario`, async () => {
     const to = join(folder, system);
     await runCli(['init', to, '--system', system, '--language', 'python']);

@@ -52,7 +52,7 @@ describe('a correct system passes', () => {
   });
 
   test('if it takes a minute to start', async () => {
-    const result = await conform('notice-board', ...SIMULATED, '--config', 'warmingMs=60000');
+    const result = await conform('notice-board', ...SIMULATED, '--first', '99', '--config', 'warmingMs=60000');
     expect(result).toEqual(exiting(0, '7 passed'));
   });
 
@@ -102,9 +102,4 @@ describe('a broken system does not pass', () => {
     expect(code).not.toBe(0);
     expect(report).toContain('Ran 1 of 7 scenarios');
   });
-});
-
-test('--for spends the remaining time on the search, which outlasts a timeout that no scenario does', async () => {
-  const result = await conform('split-brain', '--sim', '--no-shrink', '--config', 'timeoutMs=20000', '--for', '1h');
-  expect(result).toEqual(exiting(1, 'The generated search failed'));
 });

@@ -3,7 +3,6 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { BANK_SYSTEMS } from '../../../src/banks/registry.js';
 import { openScenario } from '../../../src/run/open-scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
@@ -138,7 +137,7 @@ for (const [language, { needs, file, build, flags, handlers }] of Object.entries
 }
 
 // Go is strict about the types of the settings.
-for (const base of [...Object.keys(BANK_SYSTEMS), 'broadcast'])
+for (const base of ['paxos-bank', 'broadcast'])
   testWithLanguages('go')(`the skeletons of a system that extends ${base} build and start`, async () => {
     const system = writeSystem(`${base}.yaml`, `name: my-${base}\nextends: ${base}\n`);
     expectToBuild(await createProject(base, system, 'typescript'), [[TSC]]);

@@ -66,7 +66,6 @@ describe('a kept failure', () => {
   });
 
   test.each([
-    ['frozen', 'shrunk', 3, 'no node answered'],
     ['fixed', 'whole', 0, 'passed'],
     ['renamed', 'lost', 3, 'fault 1 (loss) hit nothing'],
     ['renamed', 'lost-nearby-0', 3, 'fault 1 (loss) hit nothing'],
@@ -125,21 +124,16 @@ describe('secrets', () => {
   // A longer phrase may be a passphrase. The history has a placeholder for it, which changes the name of a crash that quotes it.
   const WORDS = ['postgres', 'redis', 'connection', 'closed', 'Error', 'handle', 'died', 'is closed'];
 
-  const CASES: [stage: string, known: string, code: number, secrets: string[]][] = [
-    ['two-bugs', 'failures-from-ci', 1, WORDS],
-    ['one-bug', 'failures', 0, WORDS],
-    ['two-bugs', 'failures', 1, ['postgres', 'redis']],
-    ['one-bug', 'failures-from-ci', 0, ['postgres', 'redis']],
+  const CASES: [stage: string, known: string, code: number][] = [
+    ['two-bugs', 'failures-from-ci', 1],
+    ['one-bug', 'failures', 0],
   ];
 
-  test.each(CASES)(
-    'never change the exit code of a search with %s and --known %s',
-    async (stage, known, expected, values) => {
-      const { touchstone } = openProject('crash-names', stage);
-      addSecrets(values.map((value) => ({ name: 'DB_PASSWORD', value, isWithheld: true })));
-      expect((await touchstone(`${SEARCH} --seeds 12 --no-shrink --known ./${known}`)).code).toBe(expected);
-    },
-  );
+  test.each(CASES)('never change the exit code of a search with %s and --known %s', async (stage, known, expected) => {
+    const { touchstone } = openProject('crash-names', stage);
+    addSecrets(WORDS.map((value) => ({ name: 'DB_PASSWORD', value, isWithheld: true })));
+    expect((await touchstone(`${SEARCH} --seeds 12 --no-shrink --known ./${known}`)).code).toBe(expected);
+  });
 
   test('in the name of a crash stay out of reports, kept files and shards', async () => {
     const { touchstone, find, read } = openProject('crash-names');

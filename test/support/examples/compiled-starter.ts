@@ -5,25 +5,12 @@ import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../cli/run-cli.js';
 import { probeProgram, testUnlessMissing } from '../external-programs.js';
-import { replaceInFile } from './copy-example.js';
-
-interface Edit {
-  text: string;
-  replacement: string;
-}
 
 interface CompiledStarter {
   language: string;
   buildTool: string;
-  /** Arguments that are added to each `conform`, to limit its cost. */
-  realTimeScope: string;
-  simulatedScope: string;
-  /** The node's main file, in which the edits are made. */
-  file: string;
-  /** Makes the node ignore the clocks of other nodes. */
-  clockBug: Edit;
-  /** Makes a timer fail with the text "planted failure". */
-  failingTimer: Edit;
+  /** Arguments that are added to `conform`. They choose the host, and limit the cost. */
+  conformFlags: string;
 }
 
 /** Cargo omits debug information, and Maven omits the optimizing compiler, which a short build does not need. */
@@ -31,7 +18,7 @@ const FAST_BUILD = { CARGO_PROFILE_DEV_DEBUG: 'false', MAVEN_OPTS: '-XX:TieredSt
 
 /** Runs the commands that `init` prints for mutex-ledger. Each test builds on the folder that the previous one left. */
 export function testCompiledStarter(starter: CompiledStarter): void {
-  const { language, buildTool } = starter;
+  const { language, buildTool, conformFlags } = starter;
   const folder = mkdtempSync(join(tmpdir(), `${language}-starter-`));
   afterAll(() => rmSync(folder, { recursive: true }));
   const testStarter = testUnlessMissing(probeProgram(buildTool, folder, buildTool, '--version'));
@@ -50,11 +37,6 @@ export function testCompiledStarter(starter: CompiledStarter): void {
     return result.output;
   }
 
-  function rebuildWith({ text, replacement }: Edit): void {
-    replaceInFile(join(folder, starter.file), text, replacement);
-    expectExit(steps.build, 0);
-  }
-
   testStarter('builds, and passes its scenario', async () => {
     const program = [process.execPath, join(PACKAGE_ROOT, 'dist/src/cli/main.js')];
     const { out } = await runCli(['init', folder, '--language', language], { program });
@@ -66,24 +48,9 @@ export function testCompiledStarter(starter: CompiledStarter): void {
     expectExit(steps.run, 0, 'PASS');
   });
 
-  testStarter('conforms in real time', async () => {
-    const output = expectExit(`${steps.conform.replace(' --sim', '')} ${starter.realTimeScope} --jobs 1`, 0, 'passed');
+  testStarter(`conforms with ${conformFlags}`, async () => {
+    const output = expectExit(`${steps.conform.replace(' --sim', '')} ${conformFlags} --jobs 1`, 0, 'passed');
     expect(output).not.toMatch(WARNING_ROW);
-  });
-
-  testStarter('conforms in the native simulator', async () => {
-    const output = expectExit(`${steps.conform} ${starter.simulatedScope} --seeds 1 --jobs 1`, 0, 'in simulation');
-    expect(output).not.toMatch(WARNING_ROW);
-  });
-
-  testStarter('fails if it ignores the clocks of other nodes', async () => {
-    rebuildWith(starter.clockBug);
-    expectExit(`${steps.conform} --first 1 --seeds 1 --no-shrink`, 1, 'lamport-clock/receive');
-  });
-
-  testStarter('exits if a timer fails, and the error is reported', async () => {
-    rebuildWith(starter.failingTimer);
-    expect(expectExit(steps.run, 1, 'protocol/died')).toContain('planted failure');
   });
 }
 

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { storedEvents, useNodePrograms } from '../../../support/examples/node-programs.js';
 
-// ts-node needs an older TypeScript than this repository's, so test/product/tarball.slow.test.ts tests it in a project.
+// ts-node needs an older TypeScript than this repository's, so test/product/templates/own-system.slow.test.ts tests it.
 const { simulate, expectSameAsReal } = useNodePrograms();
 const TSX = join(PACKAGE_ROOT, 'node_modules', '.bin', 'tsx');
 

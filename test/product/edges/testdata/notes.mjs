@@ -16,7 +16,6 @@ function execute(body) {
   if (done.has(ref) && bug === 'rejects-retries') return { type: 'error', code: 21 };
   if (!done.has(ref) || bug === 'forgets-refs') notes.push(bug === 'int32' ? body.entry | 0 : body.entry);
   done.add(ref);
-  if (bug === 'evicts-refs' && done.size > 128) done.delete(done.values().next().value);
   return { type: 'note_ok' };
 }
 

@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline';
 
-let me, config, seen;
+let me, seen;
 const write = (line) => console.log(JSON.stringify({ ...line, seen }));
 const send = (dest, body) => write({ src: me, dest, body });
 const reply = (m, body) => send(m.src, { ...body, in_reply_to: m.body.msg_id });
@@ -8,7 +8,7 @@ createInterface({ input: process.stdin }).on('line', (line) => {
   const m = JSON.parse(line);
   seen = m.id;
   if (m.body.type === 'init') {
-    ({ node_id: me, config } = m.body);
+    me = m.body.node_id;
     on.init?.();
     reply(m, { type: 'init_ok' });
   } else if (Object.hasOwn(on, m.body.type)) on[m.body.type](m, m.body);
@@ -34,7 +34,7 @@ function route(m) {
   if (me === 'n1') return reply(m, perform(m.body));
   waiting.set(++count, m);
   send('n1', { type: 'forward', id: count, request: m.body });
-  setTimeout(finish, config.timeoutMs, count);
+  setTimeout(finish, 1000, count);
 }
 const on = {
   read: route,
