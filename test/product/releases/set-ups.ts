@@ -1,6 +1,6 @@
 /**
- * Each folder testdata/RELEASE/NAME is a correct set-up, written as the manual of that release advised. Its file `command` has the
- * arguments of `touchstone`, and its optional file `needs` has keys of PROBES.
+ * A folder testdata/RELEASE/NAME with a file `command` is a correct set-up, written as the manual of that release advised. That file
+ * has the arguments of `touchstone`, and the optional file `needs` has keys of PROBES.
  *
  * Baselines, shrunk scenarios and kept findings are stored data: a release wrote them, so never edit one. The other files are ordinary
  * tests. Change one when the manual changes, and put the upgrade step in the changelog.
@@ -27,9 +27,10 @@ const PROBES: Record<string, () => string | undefined> = {
 export const REFUSING_SET_UPS = ['8ce04eec/refused-by-design', '8ce04eec/standby'];
 
 export function listSetUps(): string[] {
-  return readdirSync(TESTDATA).flatMap((release) =>
+  const folders = readdirSync(TESTDATA).flatMap((release) =>
     readdirSync(join(TESTDATA, release)).map((name) => `${release}/${name}`),
   );
+  return folders.filter((folder) => existsSync(join(TESTDATA, folder, 'command')));
 }
 
 export function testSetUps(names: readonly string[]): void {
