@@ -1,6 +1,5 @@
 import { CATALOG, type CatalogService } from '../../../support/fake-service/catalog.js';
 import {
-  combineLaws,
   findWrongVerdict,
   STYLE_LAWS,
   type StyleChange,
@@ -8,8 +7,10 @@ import {
   selectVariant,
 } from '../../../support/fake-service/laws.js';
 
-// A service gets every variant of the laws to which it is sensitive, and one variant of each other law. The campaign
-// `comparison-laws` tries more seeds.
+// Each law is tried on a third of the services. A service gets every variant of a law to which it is sensitive, and otherwise one.
+// The campaign `comparison-laws` combines the laws, for all services.
+
+const SHARES = 3;
 
 type SeedChoice = (service: CatalogService) => number[];
 
@@ -22,8 +23,8 @@ function chooseSeeds(variants: StyleVariant[]): SeedChoice {
       : [1 + CATALOG.indexOf(service)];
 }
 
-function expectVerdicts(listSeeds: SeedChoice, changeStyle: StyleChange): void {
-  const wrong = CATALOG.flatMap((service) =>
+function expectVerdicts(services: readonly CatalogService[], listSeeds: SeedChoice, changeStyle: StyleChange): void {
+  const wrong = services.flatMap((service) =>
     listSeeds(service).flatMap((seed) => findWrongVerdict(service, seed, changeStyle)),
   );
   expect(wrong).toEqual([]);
@@ -31,14 +32,14 @@ function expectVerdicts(listSeeds: SeedChoice, changeStyle: StyleChange): void {
 
 test('every service has its right verdict in the plain style', () =>
   expectVerdicts(
+    CATALOG,
     () => [1],
     () => ({}),
   ));
 
-describe('every service keeps its verdict when', () => {
-  for (const [law, variants] of Object.entries(STYLE_LAWS))
-    test(law, () => expectVerdicts(chooseSeeds(variants), selectVariant(variants)));
-
-  // The campaign's short case has the seed 1.
-  test('several of these changes are combined', () => expectVerdicts(() => [2], combineLaws));
+describe('a service keeps its verdict when', () => {
+  for (const [offset, [law, variants]] of Object.entries(STYLE_LAWS).entries()) {
+    const services = CATALOG.filter((_, index) => (index + offset) % SHARES === 0);
+    test(law, () => expectVerdicts(services, chooseSeeds(variants), selectVariant(variants)));
+  }
 });
