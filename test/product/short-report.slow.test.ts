@@ -18,7 +18,7 @@ async function touchstone(...args: string[]) {
 
 const conform = (...flags: string[]) => touchstone('conform', 'mutex-ledger', '--seeds', '1', ...flags);
 
-test('a suite that passes takes at most 15 lines, and a selection does not look like it', async () => {
+test('a pass of all scenarios takes at most 15 lines, and a selection does not look like it', async () => {
   // With `--first`, no search follows.
   const { code, lines } = await conform('--first', '99');
   expect([code, lines[0]]).toEqual([0, expect.stringMatching(/^PASS {2}Ran (\d+) of \1 scenarios .* \1 passed/)]);

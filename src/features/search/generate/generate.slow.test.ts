@@ -39,7 +39,7 @@ describe.each(Object.values(SYSTEMS).filter(({ program }) => program !== undefin
     }
   });
 
-  test('every tenth seed draws an edge case, and the reference implementation passes each of them and a usual seed', () => {
+  test('every tenth seed draws an edge case, which the reference passes, and a usual seed shows no violation', () => {
     const edges = space.setups.filter(({ isEdge }) => isEdge);
     const drawn = seedsUpTo(300).map((seed) => drawRunBasis(space, seed));
     expect(drawn.filter(({ setup, seed }) => (setup.isEdge === true) !== (seed % 10 === 0))).toEqual([]);

@@ -5,7 +5,7 @@ import { compiledEntry } from '../../../../src/support/package-root.js';
 import { runClusterProject } from '../../../support/run/cluster-project.js';
 import { LEGAL } from '../../../support/saboteurs/legal.js';
 
-// The matrix for real clusters. With one client, the seed fixes the order of the requests.
+// A sample of the matrix, for real clusters. With one client, the seed fixes the order of the requests.
 
 const OPERATIONS = 100;
 const parent = mkdtempSync(join(tmpdir(), 'saboteurs-'));

@@ -9,7 +9,7 @@ import { findChangedVerdict, runAndCheck } from '../../../support/verdicts/stabl
 
 skipConfirmations();
 
-/** Each group of changes gets subjects with different exit codes. The campaign `irrelevant-changes` tries all combinations. */
+/** Each group of changes gets one or two subjects. The campaign `irrelevant-changes` tries all combinations. */
 const GROUPS = [
   {
     label: 'a fault of every kind that cannot fire',

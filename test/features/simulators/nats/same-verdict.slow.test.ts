@@ -1,5 +1,5 @@
 /**
- * A node gets the same verdict on nats-server, on the embedded broker and in the simulator.
+ * A node gets the same verdict in the simulator as on a broker. Most tests use nats-server or the embedded broker, not both.
  *
  * Each file in testdata/nodes is a node, which asserts what it expects of its client. Its first comments may state:
  *

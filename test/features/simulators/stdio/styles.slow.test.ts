@@ -24,7 +24,7 @@ const REAL_TIME_STYLES = ['dev-stdout.py', 'dev-stdin.mjs', 'stale-lock-file.py'
  * unless a comment `Refused: TEXT` gives the words with which the simulator refuses it. A run in real time executes no link, so it
  * tests mostly the node itself, and only `REAL_TIME_STYLES` get one.
  */
-describe('parity', () => {
+describe('a correct node', () => {
   const read = { client: 'c1', at: 'n1', do: { balance: {} } };
   // On a busy machine, a fixed wait may end while the node is still down.
   const restarted = { until: { message: 'init_ok', from: 'n1' } };
