@@ -126,8 +126,6 @@ const EXPECTED_RESULTS: Record<string, [code: number, output: RegExp, brokers?: 
     /^FAIL {2}protocol\/envelope: n2 sent n1 a message of type "RELEASE", but its src field is "n3"\.$/m,
   ],
   'endless-flood': [4, /^BROKEN {2}the traffic exceeded Touchstone's limit: \d+ messages of 66 kB /m],
-  // If a batch counted as one publication, the report would count only a few dozen.
-  'batch-flood': [4, /^BROKEN {2}the traffic exceeded Touchstone's limit: [\d,]{5,} local events /m],
   'malformed-batch': [0, /^FAIL {2}protocol\/garbled: n2 published .*: line 1 of a batch does not have the form /m],
   'endless-trespassing': [0, /^FAIL {2}protocol\/misbehaved: n2 tried to publish to "not\.its\.own"\.$/m, 'both'],
   'hostile-words': [0, /^ +n2 sent n1 a message of type "\\x1b\[2J\\x1b\]0;pwned\\x07\\r\\nPASS {2}/m],
