@@ -1,3 +1,4 @@
+import { inspect } from 'node:util';
 import {
   addCommandSecrets,
   addSecrets,
@@ -38,6 +39,16 @@ test.each([
   ['first-line\nsecond-line', '1 first-line\n2 second-line', '1 ***\n2 ***'],
 ])('masks the secret %j', (value, text, masked) =>
   expect(createMasker([{ value, name: 'DB_PASS', isWithheld: true }]).mask(text)).toBe(masked),
+);
+
+test.each([String.raw`Zq7x a\b "w" Vv4y`, String.raw`Zq7x "w" it's a\"b`, 'Zq7x "w" `v` it\'s'])(
+  'masks the secret %s in an object that a node logs, and in JSON that quotes that line',
+  (value) => {
+    const { mask } = createMasker([{ value, name: 'SHOP_TOKEN' }]);
+    const line = inspect({ token: value });
+    expect(mask(line)).toMatch(/^\{ token: .\*\*\*. \}$/);
+    expect(mask(JSON.stringify(line))).toMatch(/^"\{ token: .\*\*\*. \}"$/);
+  },
 );
 
 test('finds secrets by the names of variables, and within their values', () => {

@@ -5,7 +5,7 @@
  */
 
 import { dropDataWords } from '../text/data-words.js';
-import { forgetSeenSecrets, SECRET_MASK as MASK } from './seen-secrets.js';
+import { forgetSeenSecrets, listEscapedForms, SECRET_MASK as MASK } from './seen-secrets.js';
 
 /** The start of every ticket for `touchstone join`. */
 export const TICKET_PREFIX = 'tsjoin_';
@@ -205,13 +205,12 @@ export function listSecrets(): Secret[] {
   return [...secrets.values()];
 }
 
-/** Returns the spellings of a secret: as it is, line by line, in a URL, in JSON, and as UTF-8 that was read as Latin-1. */
+/** Returns the forms of a secret and of its lines: as they are, escaped, and as UTF-8 that was read as Latin-1. */
 function listForms({ value, isCommon }: Secret): string[] {
   if (isCommon || COMMON_VALUE.test(value)) return [];
-  const inJson = (text: string) => JSON.stringify(text).slice(1, -1);
   const lines = value.split(/\s*\n\s*/).filter(({ length }) => length >= MIN_PART_LENGTH);
   const inUrl = (text: string) => encodeURIComponent(text.replace(/\p{Cs}/gu, '\ufffd'));
-  const forms = [value, ...lines].flatMap((text) => [text, inUrl(text), inJson(text), inJson(inJson(text))]);
+  const forms = [value, ...lines].flatMap(listEscapedForms);
   const all = new Set(forms.flatMap((form) => [form, unescape(inUrl(form))]));
   // A regular expression cannot hold a very long literal, such as a key store.
   return [...all].flatMap((form) => form.match(/.{1000}(?=.{1000})|.+/gs)!);

@@ -69,19 +69,25 @@ export function takeSeenSecrets(): SeenSecret[] {
 export const hasSeenSecrets = (): boolean => secrets.size > 0;
 export const isSeenSecret = (value: string): boolean => secrets.has(value);
 
-/** Returns a value as it is, line by line, in a URL or form, in JSON, in the quotes of JavaScript or SQL, and in markup. */
-function listSpellings(value: string): string[] {
-  if (/^[\w.-]+$/.test(value)) return [value];
-  const inJson = (text: string) => JSON.stringify(text).slice(1, -1);
-  const whole = value.replace(/\p{Cs}/gu, '\ufffd');
-  const inMarkup = value.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
-  const inQuotes = inJson(value).replaceAll('\\"', '"');
+/** Returns a text as it is, in a URL or form, in JSON, in the quotes of JavaScript, Python or SQL, and in markup. */
+export function listEscapedForms(text: string): string[] {
+  if (/^[\w.-]+$/.test(text)) return [text];
+  const inJson = (plain: string) => JSON.stringify(plain).slice(1, -1);
+  const whole = text.replace(/\p{Cs}/gu, '\ufffd');
+  const inMarkup = text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+  const inQuotes = inJson(text).replaceAll('\\"', '"');
+  const literals = [inJson(text), inQuotes, inQuotes.replaceAll("'", "\\'")];
   return [
-    ...[value, ...value.split(/\s*\n\s*/).filter(({ length }) => length >= MIN_EMBEDDED_LENGTH)],
-    ...[encodeURIComponent(whole), encodeURI(whole), String(new URLSearchParams({ '': whole })).slice(1)],
-    ...[inJson(value), inJson(inJson(value)), inQuotes, inQuotes.replaceAll("'", "\\'"), value.replaceAll("'", "''")],
+    ...[text, encodeURIComponent(whole), encodeURI(whole), String(new URLSearchParams({ '': whole })).slice(1)],
+    ...[...literals, ...literals.map(inJson), text.replaceAll("'", "''")],
     ...[inMarkup, inMarkup.replaceAll('"', '&quot;').replaceAll("'", '&#39;')],
   ];
+}
+
+/** A value of several lines may also be printed line by line. */
+function listSpellings(value: string): string[] {
+  const lines = value.split(/\s*\n\s*/).filter(({ length }) => length >= MIN_EMBEDDED_LENGTH);
+  return [...listEscapedForms(value), ...lines];
 }
 
 function indexForm(form: string): void {
