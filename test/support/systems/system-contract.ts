@@ -136,9 +136,7 @@ export function testSystem(system: System<any>, mutantsByScenario: MutantsByScen
       Object.entries(mutantsByScenario).flatMap(([scenarioName, names]) => names.map((name) => [name, scenarioName])),
     );
 
-    // The campaign `mutant-search` looks for all of them, but in any reference scenario and on many more seeds.
-    const sample = mutants.filter((_, i) => i % SAMPLE_INTERVAL === 0);
-    test.each(sample)('%s is detected by a reference scenario that was not written for it', (name) => {
+    test.each(mutants)('%s is detected by a reference scenario that was not written for it', (name) => {
       const scenarioName = scenarioOfMutant.get(name);
       if (scenarioName !== undefined && detects(open(reference(scenarioName)), name)) return;
       // Try all scenarios only to suggest one in the error message.
