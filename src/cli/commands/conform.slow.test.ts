@@ -183,3 +183,32 @@ describe('--only', () => {
     expect([(await runCli(args)).code, readFileSync(baseline, 'utf8')]).toEqual([0, gaps]);
   });
 });
+
+test('--last-failed repeats the seed of a search, and is no pass of the suite', async () => {
+  // The nodes and the checker run in this process, which keeps the suite cheap.
+  const [system, fix] = ['system.cjs', 'fixed'].map((name) => join(folder, name));
+  const checker = `module.exports = {
+    name: 'seeds', says: 'no seed is unlucky', needs: { events: 'an event' },
+    rules: { unlucky: { says: 'it is not 3', kind: 'safety' } },
+    check({ header, length }) {
+      const fails = header.seed === 3 && !require('node:fs').existsSync(${JSON.stringify(fix)});
+      return { violations: fails ? [{ rule: 'unlucky', summary: 'it is.', events: [0] }] : [], counts: { events: length } };
+    },
+  };`;
+  const definition = `module.exports = {
+    name: 'own', operations: {ping: {}}, nodeCounts: [1], tolerates: {}, checks: ['./seeds.cjs'],
+    program: (node) => ({ping: (request) => node.reply(request, {type: 'ping_ok'})}),
+  };`;
+  writeFileSync(join(folder, 'seeds.cjs'), checker);
+  writeFileSync(system, definition);
+  async function conformOwn(...flags: string[]) {
+    const scope = ['--sim', '--seeds', '1', '--jobs', '1', '--no-shrink', '--out', join(folder, 'runs')];
+    const { code, out } = await runCli(['conform', system, ...scope, ...flags]);
+    return [code, out.replace(/\s+/g, ' ')];
+  }
+  const failed = [1, expect.stringContaining('(generated search, seed 3)')];
+  expect(await conformOwn()).toEqual(failed);
+  expect(await conformOwn('--last-failed')).toEqual(failed);
+  writeFileSync(fix, '');
+  expect(await conformOwn('--last-failed')).toEqual([0, expect.stringMatching(/^PARTIAL .*search passed 1 seed/)]);
+});

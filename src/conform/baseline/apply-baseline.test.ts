@@ -7,6 +7,7 @@ import { sampleReport, sampleVerdict } from '../../../test/support/report/sample
 import type { ConformanceRun } from '../../app/run/conformance-run.js';
 import type { Report } from '../../report/report.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
+import type { SuiteSearch } from '../suite-search.js';
 import { compareWithBaseline, type SuiteEvidence, type SuiteScope, updateBaseline } from './apply-baseline.js';
 import { formatBaseline, parseBaseline, readBaseline } from './baseline-file.js';
 import { formatGap, listGapLines, listRunGaps } from './gaps.js';
@@ -150,4 +151,15 @@ describe('the file', () => {
     writeFileSync(file, '# A scenario\nsystem: bank\n');
     expect(() => readBaseline({ baseline: file, updateBaseline }, 'bank')).toThrow('line 2 is not a known failure');
   });
+});
+
+test('an empty baseline does not excuse a failed search, even one whose failure has no line', () => {
+  function compareSearch(text: string, problems: string[]) {
+    const search = { code: 1, problems, failures: [], isIncomplete: false } as unknown as SuiteSearch;
+    const { code, isSearchExcused } = compareWithBaseline(parse(text), { runs: [], search });
+    return [code, isSearchExcused];
+  }
+  expect(compareSearch('', ['progress/silent'])).toEqual([1, false]);
+  expect(compareSearch('', [])).toEqual([1, false]);
+  expect(compareSearch('generated search: progress/silent', ['progress/silent'])).toEqual([0, true]);
 });

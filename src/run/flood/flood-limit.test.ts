@@ -1,3 +1,8 @@
+import { formatBatchLine, MAX_BATCH_LINES, parseBatch } from '../../hosts/process/batch.js';
+import { createEventQueue } from '../../hosts/sim/event-queue.js';
+import { createRelay } from '../relay/relay.js';
+import { createHostListener, type RunComponents } from '../runner/dispatch.js';
+import type { RunContext } from '../runner/run-context.js';
 import { createFloodLimit, type FloodLimitOptions, MAX_RUN_BYTES } from './flood-limit.js';
 import { INCARNATION_LIMITS } from './incarnation-limits.js';
 
@@ -90,6 +95,33 @@ describe('a flood', () => {
     }
     expect(events.reports).toEqual([expect.stringMatching(/ local events .* n2 100%; types "tick" 100%/)]);
     expect(malformed.reports).toEqual([expect.stringMatching(/ n2 100%; types "malformed" 100%/)]);
+  });
+
+  test('in one batch of events is counted line by line, and its rest is not recorded', () => {
+    // This allows 1,500 events, and the bytes of the whole batch would count as fewer.
+    const { limit, reports } = setup(1, { factor: 0.01 });
+    let recorded = 0;
+    const relay = createRelay({
+      nodes: ['n1'],
+      clients: [],
+      seed: 1,
+      network: { delay: { constant: 0 }, order: 'fifo', loss: 0, duplicate: 0 },
+      faults: [],
+      background: [],
+      now: () => 0,
+      schedule: createEventQueue().schedule,
+      record: () => recorded++,
+      applyFault() {},
+      deliver() {},
+      observer: limit,
+    });
+    relay.started('n1', 1);
+    const components = { relay, floodLimit: limit, clientProcesses: new Map() } as unknown as RunComponents;
+    const listener = createHostListener(() => ({ run: {} as RunContext, components }));
+    const batch = formatBatchLine('.', 1, undefined, '{"kind":"tick"}').repeat(MAX_BATCH_LINES);
+    parseBatch(Buffer.from(batch), (_dest, payload, order) => listener.reported('n1', 1, payload, order));
+    expect(reports).toEqual([expect.stringMatching(/ local events .* n1 100%; types "tick" 100%/)]);
+    expect(recorded).toBeCloseTo(1500, -1);
   });
 
   test.each(['inFlight', 'unread'])('that grows slowly is stopped by its backlog: %s', (place) => {

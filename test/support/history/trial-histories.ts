@@ -35,6 +35,8 @@ interface ModelOptions {
   earlier?: ModelTrial;
   /** Gives that attempt a long wait too, so that it can fail. */
   watchesEarlier?: boolean;
+  /** Why the run gave up after its last trial, as it does at a reply that exceeds a limit. */
+  exceededLimit?: string;
 }
 
 const CLIENTS = ['c1', 'c2'];
@@ -43,7 +45,7 @@ const CLIENTS = ['c1', 'c2'];
 export function checkModelTrial(
   serially: (order: string[], number: number) => ModelOutcome,
   trial: ModelTrial,
-  { settings = {}, omits, repeatsBackToBack, restarted, earlier, watchesEarlier }: ModelOptions = {},
+  { settings = {}, omits, repeatsBackToBack, restarted, earlier, watchesEarlier, exceededLimit }: ModelOptions = {},
 ) {
   const events: EventLine[] = [];
   let number = 0;
@@ -82,6 +84,7 @@ export function checkModelTrial(
   if (restarted) record({ order: [], changes: restarted }, ['restarted']);
   if (omits !== 'controls') recordSerialRuns('settled', 'late');
   events.push({ v: 'run', k: 'trials', body: '{"omissions":[]}' });
+  if (exceededLimit) events.push({ v: 'run', k: 'unsettled', why: exceededLimit, body: '{"isLimit":true}' });
   const history = historyFromEvents({ nodes: ['n1', 'n2'], clients: CLIENTS }, events);
   Object.assign(history.header, {
     host: 'sim',

@@ -1,4 +1,3 @@
-import { violatedRules } from '../../../../checkers/verdict/expected-verdict.js';
 import { SYSTEMS } from '../../../banks/registry.js';
 import { SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
 import { checkInSimulation } from '../../../run/simulate-in-memory.js';
@@ -39,11 +38,11 @@ describe.each(Object.values(SYSTEMS).filter(({ program }) => program !== undefin
     }
   });
 
-  test('every tenth seed draws an edge case, which the reference passes, and a usual seed shows no violation', () => {
+  test('every tenth seed draws an edge case, and the reference passes each of them and a usual seed', () => {
     const edges = space.setups.filter(({ isEdge }) => isEdge);
     const drawn = seedsUpTo(300).map((seed) => drawRunBasis(space, seed));
     expect(drawn.filter(({ setup, seed }) => (setup.isEdge === true) !== (seed % 10 === 0))).toEqual([]);
-    expect(violatedRules(checkInSimulation(generateScenario(space, 1)).checks)).toEqual([]);
+    expect(checkInSimulation(generateScenario(space, 1)).verdict).toMatchObject({ verdict: 'pass' });
     for (const edge of edges) {
       const { seed } = drawn.find(({ setup }) => setup.isEdge && setup.nodes === edge.nodes)!;
       const { verdict } = checkInSimulation(generateScenario(space, seed));

@@ -4,6 +4,8 @@ import {
   type ModelTrial,
 } from '../../../../test/support/history/trial-histories.js';
 import type { StoreChange, StoredRow } from '../../../history/trial-events.js';
+import { decideVerdict } from '../../../run/check-run.js';
+import { earlyStopReason } from '../../../run/expectations.js';
 import { STEP_NOT_REACHED } from '../model/trials.js';
 
 const insert = (name: string, ...added: StoredRow[]): StoreChange => ({ name, kind: 'table', added, removed: [] });
@@ -191,6 +193,18 @@ describe('is undecided', () => {
     ],
   ])('%s', (_name, args, reason) => {
     expect(checkModelTrial(...args)).toMatchObject({ verdict: 'unknown', because: expect.stringMatching(reason) });
+  });
+
+  test('if a reply was unreadable, although every trial agrees with a serial run', () => {
+    function decide(options: { exceededLimit?: string }) {
+      const { history, check } = checkModelTrial(paying(), PAID, options);
+      const requests = [{ name: 'compare', options: {}, named: false }];
+      const stopped = earlyStopReason(history);
+      return decideVerdict({ history, requests, checks: [check], scenario: undefined, stopped }, {}).verdict;
+    }
+    const exceededLimit = 'Touchstone cannot read a reply to "pay": it has more than 64 levels';
+    expect(decide({}).verdict).toBe('pass');
+    expect(decide({ exceededLimit })).toMatchObject({ verdict: 'unknown', because: exceededLimit });
   });
 });
 

@@ -131,6 +131,14 @@ test('refuses files that do not belong together, by name', async () => {
   }
 });
 
+test('refuses a shard whose scenarios were generated for other clusters', async () => {
+  const { file } = await runShard('mutex-ledger', '1/2', ['--generate', '--seeds', '2', '--nodes', '2']);
+  expect(await explore('mutex-ledger', '--generate', '--nodes', '3', '--merge', file)).toMatchObject({
+    code: EXIT.badInput,
+    err: expect.stringContaining('do not generate scenarios for the same clusters'),
+  });
+});
+
 test('--for ends normally, and prints commands for exactly the seeds that ran', async () => {
   // The first seed always runs, and outlasts this limit.
   const flags = ['--for', '1ns'];
