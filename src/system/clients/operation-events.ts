@@ -5,7 +5,13 @@ import { createLazyJson } from '../../history/json/lazy-json.js';
 import { invocationRenameOf } from '../../history/meaning-results.js';
 import { formatErrorCodeWhy } from '../../history/recorded-why.js';
 import { toOwnFields } from '../../history/rename.js';
-import type { OperationCompletion, OperationRequest } from './session.js';
+import type { ClientOperation } from './operation.js';
+
+interface OperationEnding {
+  kind: 'ok' | 'fail' | 'info';
+  result: Record<string, unknown>;
+  why?: string | undefined;
+}
 
 /** `life` is the client's incarnation, and `op` the number of its operation. Both methods return the index of their event. */
 interface OperationRecorder {
@@ -14,9 +20,9 @@ interface OperationRecorder {
     op: number,
     tx: string | undefined,
     invocation: Record<string, unknown>,
-    request: OperationRequest,
+    request: { operation: ClientOperation; intended?: number },
   ): number;
-  complete(life: number, op: number, ending: Pick<OperationCompletion, 'kind' | 'result' | 'why'>): number;
+  complete(life: number, op: number, ending: OperationEnding): number;
 }
 
 export function createOperationRecorder(client: string, ports: { record(event: NewEvent): number }): OperationRecorder {
