@@ -13,7 +13,8 @@ import type { Scenario } from '../../../src/scenario/scenario.js';
  */
 
 /** Yields a command such as `GET lock` and gets its reply, or yields a pause in ms. It may return an HTTP status. */
-export type RedisTask = Generator<string | number, unknown, string>;
+// biome-ignore lint/suspicious/noConfusingVoidType: only `void` lets a task end without a `return`.
+export type RedisTask = Generator<string | number, number | void, string>;
 
 /** The operations by name. A member runs `restart` when it comes back after a crash. */
 export type RedisService = Record<string, () => RedisTask>;
@@ -64,7 +65,7 @@ export function traceRedisService(service: RedisService, scenario: Scenario): Tr
   /** `done` gets no status if the member has crashed. */
   function resume(member: string, task: RedisTask, reply: string, done: (status?: number) => void): void {
     const next = task.next(reply);
-    if (next.done) return done(Number(next.value ?? 200));
+    if (next.done) return done(next.value ?? 200);
     if (typeof next.value === 'number') return void after(next.value * MS, () => resume(member, task, '', done));
     const [verb, key] = next.value.split(' ');
     const exchange = send(member, STORE, next.value, { role: verb === 'GET' ? 'read' : 'write', resources: [key] });
