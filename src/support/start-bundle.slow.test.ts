@@ -85,5 +85,5 @@ test("a cached command loads a user's ES module, and stack traces are readable",
   const { mtimeMs } = statSync(bytecodeFile());
   expect(runNode(args)).toMatch(/^\d function Error.*at callUserCode /s);
   expect(statSync(bytecodeFile()).mtimeMs).toBe(mtimeMs);
-  expect(runNode(args, { TOUCHSTONE_DEBUG: '1' })).toMatch(/src\/support\/user-code-guards\.ts:\d+/);
+  expect(runNode(args, { TOUCHSTONE_DEBUG: '1' })).toMatch(/src\/support\/user-code\/user-code-guards\.ts:\d+/);
 });

@@ -57,7 +57,7 @@ test("refuses to simulate a user's node, and has no command of a feature", async
 
 test("passes the start of a bank's conformance suite, and fails a mutant", async () => {
   const conform = ['conform', 'mutex-ledger', '--sim', '--seeds', '1', '--first', '2', '--jobs', '1'];
-  expect(await touchstone(core, ...conform)).toEqual([0, expect.stringMatching(/^PASS {2}Ran /m)]);
+  expect(await touchstone(core, ...conform)).toEqual([0, expect.stringMatching(/^PARTIAL {2}Ran 2 of .* 2 passed/m)]);
   expect(await touchstone(core, 'run', 'my-scenario.yaml', '--sim', '--mutant', 'queue-ignored')).toEqual([
     1,
     expect.stringMatching(/^FAIL +mutual-exclusion\/overlap/m),
