@@ -57,7 +57,7 @@ export function createWipeCounter(): WipeCounter {
   const firstLives = new Map<string, number[]>();
   return {
     add({ member, step, life }) {
-      if (step === 'wipe') firstLives.getOrInsertComputed(member, () => []).push(life!);
+      if (step === 'wipe') firstLives.set(member, [...(firstLives.get(member) ?? []), life!]);
     },
     count: (member, life = Infinity) => firstLives.get(member)?.filter((first) => first <= life).length ?? 0,
   };

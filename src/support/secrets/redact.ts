@@ -4,6 +4,7 @@
  * src/history/output-masking.ts for a report. The HTML page's script includes this module, and knows no secrets.
  */
 
+import { escapeRegExp } from '../patterns/escape-regexp.js';
 import { dropDataWords } from '../text/data-words.js';
 import { forgetSeenSecrets, listEscapedForms, SECRET_MASK as MASK } from './seen-secrets.js';
 
@@ -227,7 +228,7 @@ function listNameRemnants({ value }: Secret): string[] {
     .flatMap((words) => words.map((_, i) => words.slice(0, i + 1).join(' ')))
     .filter((text) => text.includes(' '))
     .sort((a, b) => b.length - a.length)
-    .map((text) => RegExp.escape(text) + (text.includes('*') ? '' : String.raw`(?= \(in |\\?"|$)`));
+    .map((text) => escapeRegExp(text) + (text.includes('*') ? '' : String.raw`(?= \(in |\\?"|$)`));
 }
 
 /** Whether `masked` can result from masking `text`, with whichever secrets. */
@@ -260,11 +261,11 @@ export function createMasker(list: readonly Secret[]) {
   const alone = (word: string) =>
     String.raw`${word}(?![\w/-]|\.\w)(?<=(?:^|[^\w/.-]|//|\\[nrt]|\[[\d;]*m| -[a-z])${word})(?<!seeds? ${word})`;
   const asPassword = ({ value, name = 'password' }: Secret) =>
-    String.raw`${RegExp.escape(value)}(?:(?=@)(?<=[:/]${RegExp.escape(value)})|(?!\w)(?<=${RegExp.escape(`${name}=${value}`)}))`;
+    String.raw`${escapeRegExp(value)}(?:(?=@)(?<=[:/]${escapeRegExp(value)})|(?!\w)(?<=${escapeRegExp(`${name}=${value}`)}))`;
   const afterLabel = ({ value }: Secret) =>
-    String.raw`${RegExp.escape(value)}(?!\w)(?<=(?:[Pp]ass(?:word)?|PASS(?:WORD)?|PWD)["']?[=:] ?["']?${RegExp.escape(value)})`;
+    String.raw`${escapeRegExp(value)}(?!\w)(?<=(?:[Pp]ass(?:word)?|PASS(?:WORD)?|PWD)["']?[=:] ?["']?${escapeRegExp(value)})`;
   const sources = [
-    ...forms.map((form) => (isWord(form) ? alone(form) : RegExp.escape(form))),
+    ...forms.map((form) => (isWord(form) ? alone(form) : escapeRegExp(form))),
     ...list.flatMap(listNameRemnants),
     ...list.filter(({ value, isCommon }) => isCommon || COMMON_VALUE.test(value)).map(asPassword),
     ...list.filter(({ isCommon }) => isCommon).map(afterLabel),
@@ -290,7 +291,7 @@ export function createMasker(list: readonly Secret[]) {
     const isCut = /\d|.{12}/.test(token) && distinctive.some((form) => form.startsWith(token));
     return isCut ? MASK : token;
   }
-  const starts = distinctive.flatMap((form) => /^[\w+-]{8}/.exec(form)?.map(RegExp.escape) ?? []);
+  const starts = distinctive.flatMap((form) => /^[\w+-]{8}/.exec(form)?.map(escapeRegExp) ?? []);
   const prefixes = new RegExp(`(?:${starts.join('|') || '(?!)'})[\\w+/=-]*`, 'g');
 
   const mask = (text: string): string =>

@@ -1,3 +1,4 @@
+import { escapeRegExp } from '../../../support/patterns/escape-regexp.js';
 import { formatThousands } from '../../../support/text/pluralize.js';
 import { eventActor } from '../../describe-event.js';
 import { labelEvent } from '../../explanation/event-label.js';
@@ -96,7 +97,7 @@ export function createSearch(
 
 /** A number must match whole, so that `c3-1` does not find `c3-10`. Case and the width of spaces do not matter. */
 function compileQuery(text: string): RegExp {
-  const literal = text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&').replace(/\s+/g, '\\s+');
+  const literal = escapeRegExp(text).replace(/\s+/g, '\\s+');
   return new RegExp(`${/^\d/.test(text) ? '(?<!\\d)' : ''}${literal}${/\d$/.test(text) ? '(?!\\d)' : ''}`, 'i');
 }
 
