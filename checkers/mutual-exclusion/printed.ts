@@ -114,8 +114,8 @@ export function describeUnreadLeave(member: string, row: number): string {
 /** A missing line shows that a member is stuck only if some client was kept waiting too. */
 export function mayHaveFinishedUnread(history: History, row: number): boolean {
   const { ending, end } = clientOperationsOf(history);
-  const keptNobodyWaiting = () => ending.every((one, i) => one === ENDED_OK || (end[i] >= 0 && end[i] < row));
-  return isPrintedEvent(history, row) && keptNobodyWaiting();
+  const hasNoWaitingClient = () => ending.every((one, i) => one === ENDED_OK || (end[i] >= 0 && end[i] < row));
+  return isPrintedEvent(history, row) && hasNoWaitingClient();
 }
 
 /** Whether the holder had worked alone, and had begun to release the lock, by the time that the next member entered. */

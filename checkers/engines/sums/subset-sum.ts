@@ -7,7 +7,7 @@
  *     unique-subset.ts     Which changes does 14 include?    +1 and +3. For 13 there are two answers.
  *
  * The problem is NP-hard, so each function has a limit on its work and returns undefined beyond it. They share no search,
- * because each question allows other shortcuts: a yes needs no subset, and ranges merge sums that a subset must tell apart.
+ * because each question allows other shortcuts: a yes needs no subset, and ranges merge sums that a subset must distinguish.
  */
 
 import {

@@ -8,7 +8,7 @@
  *     3. Its last requests of one kind all timed out.
  *     4. It serves other kinds of request, but keeps failing one kind.
  *
- * For example, a node that still serves reads but throws on every write falls under 4. `interpretReply` tells an answer from a
+ * For example, a node that still serves reads but throws on every write falls under 4. `interpretReply` distinguishes an answer from a
  * failure and from a refusal, which a healthy follower may give too. Operations are indexes, in the order of invocation.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Tells a read which writes it may have returned: those of its version, by another operation, that were invoked before it ended. A
+ * Lists the writes that a read may have returned: those of its version, by another operation, that were invoked before it ended. A
  * version is a pair of a key and a value or element, and is called `one` here. `read`, `write` and `i` are accesses, of which an
  * operation has one or more. A cell is what a write changes: its key, or for an element the number `keys + version`.
  *

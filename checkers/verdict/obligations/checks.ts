@@ -6,7 +6,7 @@
  *     listed     the system file lists it                the same, unless another run of the search or suite may decide it
  *     neither    it runs by default                      usually a note, but open if the evidence was bad or its budget ran out
  *
- * `optional: true` makes it a note, and `--black-box` excuses a check that lacks only local events. An obligation's `cause` tells a
+ * `optional: true` makes it a note, and `--black-box` excuses a check that lacks only local events. An obligation's `cause` shows a
  * search whether other runs can make up for it. A kept scenario is a failure that was saved as a regression test.
  */
 

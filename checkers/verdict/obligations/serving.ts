@@ -44,7 +44,7 @@ export function listServingObligations(facts: RunFacts): Obligation[] {
  * 1. It answered after the last fault, and none failed. The obligation is met.
  * 2. It did not answer, but none failed either, so it was hardly asked. That is a note, unless the user's scenario leaves its
  *    recovery in doubt.
- * 3. Some failed. The run is undecided, unless the node need not serve. The `cause` tells a search how much that weighs: `timing`
+ * 3. Some failed. The run is undecided, unless the node need not serve. The `cause` shows a search how much that weighs: `timing`
  *    for a brief failure, `defect` for one that more time would not cure, and `starvation` in between.
  *
  * A fault that the system does not tolerate may excuse the last two.
