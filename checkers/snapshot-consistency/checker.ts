@@ -15,12 +15,18 @@ import { checkMemberSnapshots } from './members.js';
 import { checkNodeSnapshots } from './nodes.js';
 import { checkSnapshotScript, isSnapshotScript, SCRIPT_RULES } from './script.js';
 import { checkSnapshotSteps } from './steps.js';
+import { checkStoreSnapshots, hasStoreSnapshots } from './store-reads.js';
 
 const METHODS: readonly Method[] = [
   {
     evidence: 'reads of all accounts of a ledger',
     applies: ({ header }) => areReadsSnapshots(header),
     check: (history, _options, timeLimit) => checkBankReads(history, timeLimit),
+  },
+  {
+    evidence: 'scans and interactive transactions of a store',
+    applies: ({ header }) => hasStoreSnapshots(header),
+    check: (history, _options, timeLimit) => checkStoreSnapshots(history, snapshotConsistency, timeLimit),
   },
   {
     evidence: 'snapshots that members return, report or print',
@@ -64,7 +70,7 @@ export const snapshotConsistency: Checker = {
       told: 'the snapshot that a node returns to a client matches what the node recorded',
       total: 'the states and channels of a snapshot add up to the initial total',
       'torn-read':
-        'in a bank without snapshot messages, a read of all accounts shows them at one point between transfers',
+        'a read of all accounts, a scan of a store, and the reads of a transaction each show one point between updates',
     }),
     ...livenessRules({ complete: 'every snapshot that begins eventually completes' }),
     ...SCRIPT_RULES,

@@ -17,6 +17,7 @@ import { quotePrintedException } from '../evidence/members/member-output.js';
 import { finalReadsOf } from '../evidence/replicas/final-reads.js';
 import { checkOnSoundEvidence } from './bad-evidence.js';
 import { checkWithMapping } from './mapping/mapping.js';
+import { checkWithTransactionSteps } from './mapping/transaction-steps.js';
 import { checkWithKnownUpdates } from './mapping/unknown-updates.js';
 import { checkWithMemberEvents } from './member-evidence.js';
 
@@ -32,11 +33,14 @@ export function runChecker(
 ): Verdict {
   const history = chooseView(checker, recorded);
   // Each layer keeps a system from being blamed for how its run was recorded. From the outside in, they turn members' events into
-  // local events, keep malformed evidence from deciding, and allow for unknown updates and for wrong names in the system file.
+  // local events, keep malformed evidence from deciding, and allow for unknown updates, for unreadable steps of
+  // transactions and for wrong names in the system file.
   const findings = checkWithMemberEvents(checker, history, (whole) =>
     checkOnSoundEvidence(checker, whole, (sound) =>
       checkWithKnownUpdates(checker, sound, () =>
-        checkWithMapping(checker, options, sound, (view) => checker.check(view, options, budget)),
+        checkWithTransactionSteps(checker, options, sound, () =>
+          checkWithMapping(checker, options, sound, (view) => checker.check(view, options, budget)),
+        ),
       ),
     ),
   );

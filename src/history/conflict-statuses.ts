@@ -7,7 +7,7 @@
  * | `transfer`, `withdraw`, `post` | an account may lack the funds |
  * | `write`, `put` | no key has been overwritten yet, so that each may be written only once |
  * | `add`, `enqueue` | the element was added before. Otherwise the key may still be full, which nothing can show |
- * | `deposit`, `append`, `txn` | never |
+ * | `deposit`, `append`, `txn`, `commit` | never |
  * | any other | always |
  *
  * An update without a meaning may change what the others are allowed to do, as by freezing an account. After one, any 409 may be regular.
@@ -39,7 +39,7 @@ export type ConflictReading = 'conflict' | 'conflict or full' | 'maybe regular';
 const MONEY_UPDATES = ['transfer', 'withdraw', 'deposit', 'post'];
 const OVERWRITES = ['write', 'put'];
 const INSERTIONS = ['add', 'enqueue'];
-const UNCONDITIONAL_UPDATES = ['append', 'txn'];
+const UNCONDITIONAL_UPDATES = ['append', 'txn', 'begin', 'commit', 'abort'];
 const CONDITIONAL_UPDATES = ['cas', 'delete', 'dequeue'];
 const KNOWN_UPDATES = [
   ...MONEY_UPDATES,

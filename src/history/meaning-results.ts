@@ -2,6 +2,7 @@ import { HTTP_STATUS, WHOLE_RESULT } from './event.js';
 import { vocabularyEntryOf } from './meaning.js';
 import type { OperationMeaning, OutcomeWord, Rename } from './meaning-spec.js';
 import { isFieldMap, readFieldPath, toCheckFields } from './rename.js';
+import { withValueTable } from './scans.js';
 
 /** Translates the arguments and the result of one operation. Clients and meaning-view.ts share these functions. */
 
@@ -44,7 +45,8 @@ const HTTP_ACCEPTED = 202;
 export function translateResult(result: Fields, meaning: OperationMeaning): TranslatedResult {
   const { rename, results, isService } = meaning;
   const status = isService ? statusOfResult(result) : undefined;
-  const fields = withBalanceTable(isService ? readServiceResult(result, rename) : toCheckFields(result, rename));
+  const renamed = isService ? readServiceResult(result, rename) : toCheckFields(result, rename);
+  const fields = meaning.means === 'scan' ? withValueTable(renamed) : withBalanceTable(renamed);
   const isRejected = status !== undefined && status >= 400;
   const isUnfinished = status === HTTP_ACCEPTED || (status !== undefined && status >= 300 && !isRejected);
   if (results === undefined) return { fields, effect: isRejected ? 'none' : isUnfinished ? 'unknown' : 'as-stated' };

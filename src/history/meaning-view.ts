@@ -1,8 +1,10 @@
 import { stringifyExactJson } from '../support/exact-numbers.js';
+import { foldTransactions } from './fold-transactions.js';
 import type { SystemSpec } from './header.js';
 import type { History, Kind } from './history.js';
 import { createTextFieldReader } from './json/text-field.js';
 import {
+  declaresMeaning,
   inOwnWords,
   meaningOf,
   operationMeaningOf,
@@ -32,6 +34,8 @@ import { readFieldPath, renameSchemaFields, toCheckFields } from './rename.js';
  * Every event keeps its index, and in all views the `tx` and `clock` columns follow `rename`. Message types and kinds of
  * events need no translation, because the sections of a spec name them. Bodies are translated when they are read. Without
  * meanings, each view is the history itself.
+ *
+ * In a store with transactions, `inCheckWords` also shows each of them as one `txn` operation, so it numbers the operations differently.
  */
 
 type Fields = Record<string, unknown>;
@@ -39,7 +43,15 @@ type BodyTranslator = (row: number, body: Fields) => Fields;
 
 export function inCheckWords(history: History): History {
   if ((history as Partial<TranslatedHistory>).translation?.hasMeanings) return history;
-  return viewOf(history, createMeaningView);
+  const view = inCheckWordsByStep(history);
+  return foldsTransactions(history.header.spec) ? foldTransactions(view) : view;
+}
+
+export const inCheckWordsByStep = (history: History): History => viewOf(history, createMeaningView);
+
+export function foldsTransactions(spec: SystemSpec): boolean {
+  const hasTxn = () => declaresMeaning(spec, 'txn') || spec.definedAt?.['operations.txn'] !== undefined;
+  return declaresMeaning(spec, 'begin') || (declaresMeaning(spec, 'scan') && hasTxn());
 }
 
 export const withCheckFields = (history: History): History => viewOf(history, createFieldView);

@@ -21,6 +21,8 @@ export interface VocabularyEntry {
   returns: readonly string[];
   /** For `txn`, the arguments decide. */
   readOnly?: boolean;
+  /** Whether an operation with this name has the meaning only if the header says so. Other systems use the name too. */
+  mustBeDeclared?: true;
 }
 
 const MONEY_EVIDENCE = ['position', 'versions', 'version'];
@@ -38,6 +40,13 @@ const storeUpdate = (...args: string[]): VocabularyEntry => ({
   readOnly: false,
 });
 const STORE_READ: VocabularyEntry = { state: 'store', args: ['key'], returns: ['value', 'ok'], readOnly: true };
+const TRANSACTION_BOUNDARY: VocabularyEntry = {
+  state: 'store',
+  args: [],
+  returns: ['txn', 'result', 'ok'],
+  readOnly: false,
+  mustBeDeclared: true,
+};
 
 /** The operations that built-in checks know. */
 export const VOCABULARY: Readonly<Record<string, VocabularyEntry>> = {
@@ -63,6 +72,10 @@ export const VOCABULARY: Readonly<Record<string, VocabularyEntry>> = {
   acquire: storeUpdate(),
   release: storeUpdate(),
   txn: { state: 'store', args: ['ops'], returns: ['ops', 'result'] },
+  begin: TRANSACTION_BOUNDARY,
+  commit: TRANSACTION_BOUNDARY,
+  abort: TRANSACTION_BOUNDARY,
+  scan: { state: 'store', args: [], returns: ['values', 'ok'], readOnly: true, mustBeDeclared: true },
   generate: { state: 'none', args: [], returns: ['id'], readOnly: false },
 };
 
@@ -101,6 +114,11 @@ export function operationMeaningOf({ meanings }: WithMeanings, operation: string
 /** Returns the name under which checkers see an operation. It need not be in the vocabulary. */
 export function meaningOf(spec: WithMeanings, operation: string): string {
   return operationMeaningOf(spec, operation)?.means ?? operation;
+}
+
+/** Whether the header gives some operation this meaning, and not just that name. */
+export function declaresMeaning({ meanings }: WithMeanings, meaning: string): boolean {
+  return Object.values(meanings?.operations ?? {}).some(({ means }) => means === meaning);
 }
 
 /** Returns an invocation under the name of its meaning. */

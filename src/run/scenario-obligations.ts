@@ -21,6 +21,7 @@ import {
 import { isBuiltInProgram } from '../banks/registry.js';
 import { harnessOf } from '../history/event.js';
 import type { History } from '../history/history.js';
+import { declaresMeaning, ownNameFor } from '../history/meaning.js';
 import type { UnresolvedEvent } from '../history/references.js';
 import { findReshardings } from '../history/reshardings.js';
 import { traitsOf } from '../history/traits.js';
@@ -70,12 +71,19 @@ export function requireProxiedTraffic(history: History): Obligation | undefined 
 /** A fault or a fix may keep a source from succeeding, but neither explains a path that its results lack. */
 function requireReferences(history: History, author: ScenarioAuthor): Obligation[] {
   const obligationOf = (from: string) => obligate('effect', `{from: ${from}} has a value`, operationSourceOf(history));
+  const { spec } = history.header;
+  // Each transaction of a script has its own name, and those that go to a follower may never begin.
+  const generalize = (from: string) =>
+    declaresMeaning(spec, 'begin') && from.endsWith('.txn') ? `${ownNameFor(spec, 'begin')}.txn` : from;
   const filled = new Set(
-    [...rowsOfKind(history, 'run', 'reference')].flatMap((row) => Object.keys(Object(history.body(row).sources))),
+    [...rowsOfKind(history, 'run', 'reference')].flatMap((row) =>
+      Object.keys(Object(history.body(row).sources)).map(generalize),
+    ),
   );
   const byReference = new Map([...filled].map((from) => [from, obligationOf(from).met()]));
   for (const row of rowsOfKind(history, 'run', 'unresolved')) {
-    const { from, lacksPath, client } = history.body(row) as unknown as UnresolvedEvent;
+    const { lacksPath, client, ...event } = history.body(row) as unknown as UnresolvedEvent;
+    const from = generalize(event.from);
     const isAsked = client === harnessOf(history.header) || (client !== undefined && author === 'user');
     if (filled.has(from) && !isAsked) continue;
     const required = lacksPath || isAsked;

@@ -42,6 +42,7 @@ test.each([
   ['a ledger with decimal amounts passes', 3028, 'large-amounts', undefined],
   ['a ledger that recognizes a retry of each operation passes', 3038, 'late-retries', undefined],
   ['a ledger of deposits alone fails if it books a retry again', 3038, 'late-retries', 'books a retry again'],
+  ['a store with interactive transactions fails if it allows write skew', 266, 'contention', 'allows write skew'],
   ['a ledger fails if it loses the batch that a crash interrupts', 6, 'recovery', 'replies before it writes its batch'],
 ] as const)('%s', async (_, seed, scenario, sabotage) => {
   const system = { ...chooseBlueprint(seed), host: 'inside' as const, sabotage };

@@ -10,9 +10,10 @@ import {
   hasConflictStatus,
 } from '../../../src/history/conflict-statuses.js';
 import type { History } from '../../../src/history/history.js';
-import { meaningOf, operationMeaningOf, vocabularyEntryOf } from '../../../src/history/meaning.js';
-import { withCheckFields } from '../../../src/history/meaning-view.js';
+import { declaresMeaning, meaningOf, operationMeaningOf, vocabularyEntryOf } from '../../../src/history/meaning.js';
+import { inCheckWordsByStep, withCheckFields } from '../../../src/history/meaning-view.js';
 import { traitsOf } from '../../../src/history/traits.js';
+import { recordedTransactionsOf } from '../../../src/history/transaction-steps.js';
 import { isConflictCode, isTurnedAwayCode, listUpdateKeys } from '../../../src/history/update-keys.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
 import { addIfAbsent } from '../../../src/support/collections.js';
@@ -45,17 +46,20 @@ export const stuckKeysOf = oncePerHistory((recorded: History): StuckKey[] => {
   const byStatus = readConflictStatuses(history);
   if (byStatus.size === 0 && !classes.some(({ code }) => isConflictCode(code) || isTurnedAwayCode(code))) return [];
   const { lastEnd } = faultImpactOf(history);
+  const steps = readTransactionSteps(recorded);
   const updates = [...invoke.keys()].filter((i) => !isHarness(i) && isUpdateIn(spec, args(i)));
   const meaningAt = (i: number) => meaningOf(spec, String(args(i).do));
   const byKey = new Map<string, number[]>();
   for (const i of updates)
-    for (const key of listUpdateKeys(meaningAt(i), args(i))) byKey.getOrInsertComputed(key, () => []).push(i);
+    for (const key of steps.get(invoke[i])?.keys ?? listUpdateKeys(meaningAt(i), args(i)))
+      byKey.getOrInsertComputed(key, () => []).push(i);
   const isServed = (i: number) => classes[i].class === 'acknowledged';
   const lastServed = new Map(updates.filter(isServed).map((i) => [args(i).do, i]));
   const servedSinceFaults = updates.filter((i) => isServed(i) && invoke[i] > lastEnd);
   const firstServed = new Map(servedSinceFaults.toReversed().map((i) => [args(i).do, i]));
   const contended = new Set([...byKey.values()].flatMap((all) => listOverlapping(all, invoke, end)));
   const overlapping = new Set(listOverlapping(updates, invoke, end));
+  for (const i of updates) if (steps.get(invoke[i])?.hasCompetitor) contended.add(i);
   const found: StuckKey[] = [];
   for (const [key, all] of byKey) {
     for (const [name, sent] of Map.groupBy(all, (i) => String(args(i).do))) {
@@ -83,6 +87,28 @@ export const stuckKeysOf = oncePerHistory((recorded: History): StuckKey[] => {
   }
   return found.sort((a, b) => b.length - a.length);
 });
+
+/**
+ * Describes the steps of interactive transactions, by invocation. A step competes with each transaction that overlaps its own, even
+ * one that only reads. A commit has the keys that its transaction has written, and an abort cannot be stuck.
+ */
+function readTransactionSteps(history: History): Map<number, { hasCompetitor: boolean; keys: string[] | undefined }> {
+  const { spec } = history.header;
+  const transactions = declaresMeaning(spec, 'begin') ? recordedTransactionsOf(inCheckWordsByStep(history)) : [];
+  const begins = Int32Array.from(transactions, ({ steps }) => steps[0].invoke);
+  const ends = Int32Array.from(transactions, ({ steps }) => steps.at(-1)!.end);
+  const overlapping = new Set(listOverlapping([...transactions.keys()], begins, ends));
+  return new Map(
+    transactions.flatMap(({ steps }, t) => {
+      const writes = steps.filter(({ meaning, args }) => 'key' in args && !vocabularyEntryOf(meaning)?.readOnly);
+      const written = [...new Set(writes.flatMap(({ meaning, args }) => listUpdateKeys(meaning, args)))];
+      return steps.map(({ invoke, meaning }) => {
+        const keys = meaning === 'commit' ? written : meaning === 'abort' ? [] : undefined;
+        return [invoke, { hasCompetitor: overlapping.has(t), keys }] as const;
+      });
+    }),
+  );
+}
 
 /** Returns the updates of a service whose status reports a conflict, without those that may have got a regular refusal. */
 function readConflictStatuses(history: History): Map<number, ConflictReading> {

@@ -1,5 +1,6 @@
 import { harnessOf } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
+import { declaresMeaning } from '../../../src/history/meaning.js';
 import {
   OBJECT_KINDS,
   OBJECT_OP,
@@ -48,7 +49,8 @@ type Accesses = Iterable<Access | typeof SAW_WRITE>;
 
 /** `kinds` are the kinds of operation in the history. The search ends at the first read that saw a write. */
 export function findUnseenWrites(history: History, kinds: readonly string[]): UnseenWrites | undefined {
-  if (kinds.includes('txn')) return countMisses(history, 'transactions', accessesOfTransactions(history));
+  if (kinds.includes('txn') || declaresMeaning(history.header.spec, 'begin'))
+    return countMisses(history, 'transactions', accessesOfTransactions(history));
   if (kinds.some((kind) => OFFSET_KINDS.includes(kind))) {
     // Offsets are a side of the workload, whose polls show what was stored.
     const unseen = countMisses(history, 'offsets', accessesOfOffsets(history));

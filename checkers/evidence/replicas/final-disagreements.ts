@@ -5,10 +5,11 @@
  * that sent the same request to a replica of its node.
  */
 
+import { FOLDED_MEANINGS } from '../../../src/history/fold-transactions.js';
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
-import { inOwnWords, meaningOf } from '../../../src/history/meaning.js';
-import { inCheckWords } from '../../../src/history/meaning-view.js';
+import { declaresMeaning, inOwnWords, meaningOf } from '../../../src/history/meaning.js';
+import { inCheckWordsByStep } from '../../../src/history/meaning-view.js';
 import { toCheckFields } from '../../../src/history/rename.js';
 import { isSetValue, withSortedElements } from '../../../src/history/sets.js';
 import { oncePerHistory } from '../../base/once-per-history.js';
@@ -39,7 +40,7 @@ export const finalDisagreementsOf = oncePerHistory((history) => {
   const found = { uninterpreted: 0, compared: 0, disagreements: [] as FinalDisagreement[] };
   if (header.custom === undefined) return found;
   const { healed } = runMilestonesOf(history);
-  const requestOf = (i: number) => canonicalJson({ ...args(i), at: null });
+  const requestOf = (i: number) => canonicalJson({ ...args(i), at: null, txn: null });
   // Finding the sets takes a pass over all operations, which equal results do not need.
   const haveSameResult = (a: number, b: number) =>
     canonicalJson(result(a)) === canonicalJson(result(b)) || canonicalJson(stateOf(a)) === canonicalJson(stateOf(b));
@@ -59,7 +60,7 @@ export const finalDisagreementsOf = oncePerHistory((history) => {
   );
   found.uninterpreted = last.filter(isUninterpreted).length;
   const serverOf = (i: number) => String(askedNodeOf(history, invoke[i]));
-  const addressedRequestOf = (i: number) => canonicalJson([args(i), serverOf(i)]);
+  const addressedRequestOf = (i: number) => canonicalJson([{ ...args(i), txn: null }, serverOf(i)]);
   let rounds: ReadonlyMap<string, number[]> | undefined;
   const isUnchanged = (read: number) => {
     rounds ??= Map.groupBy([...invoke.keys()].filter(isHarness), addressedRequestOf);
@@ -84,7 +85,7 @@ export const finalDisagreementsOf = oncePerHistory((history) => {
 
 /** Returns the state in a result. The session token is no part of it, nor is the order of a set's elements. */
 function comparableResultOf(history: History, read: number): Record<string, unknown> {
-  const view = inCheckWords(history);
+  const view = inCheckWordsByStep(history);
   const { args, result } = clientOperationsOf(view);
   const meanings = meaningsByKeyOf(view).get(canonicalJson(args(read).key ?? null))!;
   const { sessionField } = history.header.spec;
@@ -110,6 +111,8 @@ const OTHER_READS: Readonly<Record<string, readonly string[]>> = {
 
 function isInterpreted({ header }: History, operation: string): boolean {
   if (isOpenBank(header) && (isReadOfAll(header.spec, operation) || operation === 'balance')) return true;
+  // A final read of one key is a transaction like any other.
+  if (declaresMeaning(header.spec, 'begin') && operation !== 'scan' && FOLDED_MEANINGS.includes(operation)) return true;
   // Each node has only its own account.
   if (header.spec.transit !== undefined) return true;
   return header.checks.some(

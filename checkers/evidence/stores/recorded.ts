@@ -1,8 +1,9 @@
 import { ERROR_CODES } from '../../../src/history/error-codes.js';
 import type { History } from '../../../src/history/history.js';
 import { createFieldScanner, matchesAscii } from '../../../src/history/json/field-scanner.js';
-import { inOwnWords, ownFieldAt, ownNameAt, vocabularyEntryOf } from '../../../src/history/meaning.js';
+import { declaresMeaning, inOwnWords, ownFieldAt, ownNameAt, vocabularyEntryOf } from '../../../src/history/meaning.js';
 import type { Interpretation } from '../../../src/history/object-log.js';
+import { listScannedKeys, readScannedValues } from '../../../src/history/scans.js';
 import { createJsonCursor, JSON_VALUE, readJsonScalar } from '../../../src/history/transactions/json-cursor.js';
 import { createTokenTable, type TokenTable, type ValueToken } from '../../../src/history/transactions/tokens.js';
 import { errorRepliesOf } from '../calls/operation-effects.js';
@@ -65,13 +66,19 @@ export function readRecordedStore(
     if (end[operation] < 0) order[next++] = operation;
   let hasVersions = false;
   let declined: number | undefined;
+  const scannedKeys = declaresMeaning(history.header.spec, 'scan')
+    ? listScannedKeys(invoke.keys().map(args))
+    : undefined;
 
   /** Returns what is wrong with the operation, if anything. */
   function add(operation: number): string | undefined {
     const request = args(operation);
     const name = String(request.do);
-    if (!isStoreOperation(name)) {
-      const isHarmless = vocabularyEntryOf(name) !== undefined || history.header.spec.readOnly?.[name] === true;
+    const isScan = name === 'scan' && scannedKeys !== undefined;
+    if (!isStoreOperation(name) && !isScan) {
+      const entry = vocabularyEntryOf(name);
+      const isHarmless =
+        (entry !== undefined && !entry.mustBeDeclared) || history.header.spec.readOnly?.[name] === true;
       return isHarmless || isHarness(operation) || ending[operation] === ENDED_FAIL ? undefined : UNKNOWN_OPERATION;
     }
     const reply = result(operation);
@@ -90,6 +97,12 @@ export function readRecordedStore(
         hasVersions ||= op[0] === 'w' && op.length > 3;
         if (op[0] !== 'r' || hasResults) writer.access(MICRO_OPERATIONS[op[0]], op[1], op[2]);
       }
+    } else if (isScan) {
+      if (!hasResults) return undefined;
+      const values = readScannedValues(reply, scannedKeys);
+      if (values === undefined) return lacks('result', 'values');
+      begin();
+      for (const [key, value] of values) writer.access(ACCESS.read, key, value);
     } else if (isRead(name) && hasFailed && !isHarness(operation) && mayMeanAbsent(history, operation)) {
       declined ??= invoke[operation];
       if (!isStrict) return undefined;

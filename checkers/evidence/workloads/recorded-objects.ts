@@ -1,7 +1,8 @@
 import type { History } from '../../../src/history/history.js';
-import { ownNameAt } from '../../../src/history/meaning.js';
+import { declaresMeaning, ownNameAt } from '../../../src/history/meaning.js';
 import { createObjectDraft, type ObjectEntry, withErrorsAsResults } from '../../../src/history/object-draft.js';
 import { OBJECT_KINDS, OBJECT_OP, type ObjectKind, type ObjectLog } from '../../../src/history/object-log.js';
+import { listScannedKeys, readScannedValues } from '../../../src/history/scans.js';
 import { createTokenTable } from '../../../src/history/transactions/tokens.js';
 import { DECLINED, operationEffectsOf } from '../calls/operation-effects.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../calls/operations.js';
@@ -24,7 +25,7 @@ const REQUIRED_ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
 /**
  * Reads the operations on objects of one kind from a history in Touchstone's own format. Any request may have a `key`. A
  * read or dequeue returns `value`, which is null if there is none. The result `{ok: false}` means that a `cas` found
- * another value, or that any other operation had no effect.
+ * another value, or that any other operation had no effect. A `scan` is a read of each key.
  *
  * An operation that the model does not have and that is not `readOnly`, or one that lacks a field, might explain any result.
  * Nothing is checked then.
@@ -39,6 +40,8 @@ export function readRecordedObjects(history: History, kind: ObjectKind): ObjectL
   const tokens = createTokenTable();
   const draft = createObjectDraft(kind, tokens);
   const casErrors: ObjectEntry[] = [];
+  const hasScans = (kind === 'register' || kind === 'map') && declaresMeaning(history.header.spec, 'scan');
+  const scannedKeys = hasScans ? listScannedKeys(invoke.keys().map(args)) : [];
   for (let index = 0; index < count; index++) {
     if (ending[index] === ENDED_FAIL) {
       if (kind !== 'register' || !mayBeFailedComparison(history, index)) continue;
@@ -52,6 +55,13 @@ export function readRecordedObjects(history: History, kind: ObjectKind): ObjectL
     const reject = (problem: string) => ({
       unsupported: `the operation "${ownNameAt(history, invoke[index])}" (event ${invoke[index]}) ${problem}`,
     });
+    if (name === 'scan' && hasScans && ending[index] === ENDED_OK && reply.ok !== false) {
+      const values = readScannedValues(reply, scannedKeys);
+      if (values === undefined)
+        return reject('returned no map "values"; name your field, as in "rename: {values: FIELD}"');
+      for (const [key, value] of values.map((entry) => entry.map((one) => tokenOfJson(tokens, one))))
+        draft.add(key, OBJECT_OP.read, value, tokenOfJson(tokens, null), invoke[index], end[index]);
+    }
     if (!Object.hasOwn(known, name)) {
       if (isHarness(index) || history.header.spec.readOnly?.[name] === true) continue;
       const advice = `. If it changes nothing, give it "readOnly: true" in the system file. Otherwise say what it "means"`;

@@ -52,7 +52,8 @@ export function readMappedCalls(history: History, known: ReadonlyMap<string, Ope
     // These are the fields that Touchstone adds to an invocation.
     const { do: operation, at: node, intended: _intended, tx: _tx, final: _final, ...own } = args(index);
     const means = String(operation);
-    const name = ownNameAt(history, invoke[index]);
+    // The result of an interactive transaction is that of its last step.
+    const name = ownNameAt(history, Math.max(invoke[index], end[index]));
     calls.push({
       name,
       means,

@@ -19,7 +19,8 @@ export function createReadBack({ mix, route }: ScenarioWorkload, generator: Requ
     ...generator,
     observe(client, request, completion) {
       generator.observe(client, request, completion);
-      if (completion.kind !== 'fail' && !reads.includes(request.name)) latest.add(request, client);
+      for (const one of completion.kind === 'fail' ? [] : (request.steps ?? [request]))
+        if (!reads.includes(one.name)) latest.add(one, client);
     },
   };
 

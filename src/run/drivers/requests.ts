@@ -3,15 +3,23 @@ import { USER_ARGUMENT } from '../../history/event.js';
 import { listOverwrittenKeys } from '../../history/overwrites.js';
 import { listReferences, sourceOfReference } from '../../history/references.js';
 import { isUpdate } from '../../history/updates.js';
+import { sampleDuration } from '../../hosts/node-api/duration.js';
 import { keyedRandom, pickWeighted } from '../../hosts/node-api/random.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
 import { accountsByCluster, areNodeAccounts, createAccountSampler } from '../../system/clients/account-sampler.js';
 import { splitMix } from '../../system/clients/mix.js';
-import { accountsInArguments, nodesServing, transferShareOf } from '../../system/clients/operation.js';
+import {
+  accountsInArguments,
+  type GenerationContext,
+  nodesServing,
+  transferShareOf,
+} from '../../system/clients/operation.js';
 import type { OperationCompletion, OperationRequest } from '../../system/clients/session.js';
 import { createStickyContacts, nodeAfter } from '../../system/clients/sticky-contacts.js';
+import { boundaryOf } from '../../system/clients/transactions.js';
 import type { WorkloadContext } from './driver.js';
 import { periodAt } from './periods.js';
+import { drawTransactionSteps } from './transaction-shapes.js';
 import { createTroubledKeys, type TroubledKey, type TroubledKeyPorts } from './troubled-keys.js';
 
 /** Generates the operations of a workload, and chooses the nodes to contact. */
@@ -90,6 +98,15 @@ export function createRequestGenerator(
   const doubts = createDoubtBudget(workload, reads);
   const troubled = createTroubledKeys(context);
 
+  const drawSteps = (generation: GenerationContext, think: ScenarioWorkload['think'] | undefined) =>
+    drawTransactionSteps(generation, {
+      operations,
+      mix,
+      nextOrdinal: () => generated++,
+      mayOverwrite: (meaning, args) => mayOverwrite(generation.clientIndex!, meaning, args),
+      think: think && ((random) => sampleDuration(think, random)),
+    });
+
   function generate(
     client: string,
     clientIndex: number,
@@ -129,7 +146,14 @@ export function createRequestGenerator(
         args[contact] = contactIn(map.holders(String(args[account])));
     }
     const serving = nodesServing(operation, args, map);
-    const request = { at: serving === undefined ? at : pickNode(serving), name, operation, arguments: args };
+    const steps = boundaryOf(operation) && drawSteps(generation, target ? undefined : (period ?? workload).think);
+    const request = {
+      at: serving === undefined ? at : pickNode(serving),
+      name,
+      operation,
+      arguments: args,
+      ...(steps && { steps }),
+    };
     const routed = route === 'sticky' ? { ...request, contacts } : request;
     if (operation.references === undefined) return routed;
     // Each result is half as likely as the next, so that requests meet on what is new.

@@ -1,5 +1,6 @@
 import { DEFAULT_PATIENCE, type Scenario, type ScenarioWorkload } from '../../scenario/scenario.js';
 import { isDrivenBySection } from '../../scenario/section.js';
+import { findBoundary } from '../../system/clients/transactions.js';
 import { listStepOperations } from '../expectations.js';
 import { awaitService, type ServiceWait } from './await-service.js';
 import { runCalmPhase } from './calm-phase.js';
@@ -93,10 +94,14 @@ function awaitServiceOrStop(
 }
 
 /** Returns the number of client operations in a scenario, or undefined if it depends on timing. */
-export function countPlannedOperations(scenario: Pick<Scenario, 'workload' | 'steps' | 'plans'>): number | undefined {
+export function countPlannedOperations(
+  scenario: Pick<Scenario, 'workload' | 'steps' | 'plans'> & Partial<Pick<Scenario, 'definition'>>,
+): number | undefined {
   const { workload, steps = [] } = scenario;
   if (isDrivenBySection(scenario)) return undefined;
-  if (workload !== undefined) return isTimedWorkload(workload) ? undefined : workload.operations;
+  // A workload counts each interactive transaction once, however many steps it takes.
+  const hasTransactions = findBoundary(scenario.definition?.operations ?? {}, 'begin') !== undefined;
+  if (workload !== undefined) return isTimedWorkload(workload) || hasTransactions ? undefined : workload.operations;
   if (steps.flatMap(listStepOperations).some(({ retry, control }) => (retry ?? control) !== undefined))
     return undefined;
   return steps.reduce((sum, step) => sum + ('together' in step ? step.together.length : 'client' in step ? 1 : 0), 0);

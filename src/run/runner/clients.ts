@@ -12,6 +12,7 @@ import {
 } from '../../system/clients/session.js';
 import type { ClientProcess } from '../clients/client-process.js';
 import { createEarlierResults, type EarlierResults, type MissingValue } from '../clients/earlier-results.js';
+import { withTransactions } from '../clients/transactions.js';
 import { classifyCompletion } from '../drivers/completion-class.js';
 import { isAuxiliaryClient } from '../header.js';
 import { hasRules } from '../open-system.js';
@@ -157,7 +158,11 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
         });
       },
     };
-    return tracked;
+    return withTransactions(client, tracked, {
+      operations: run.system.operations,
+      results,
+      after: (ns, action) => void run.host.schedule(run.host.now() + ns, () => action()),
+    });
   }
 
   const sessions = new Map(run.header.clients.map((client) => [client, createTrackedSession(client)]));

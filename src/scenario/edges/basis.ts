@@ -11,6 +11,7 @@ import { createSharedDraw, splitMix } from '../../system/clients/mix.js';
 import { nodesServing } from '../../system/clients/operation.js';
 import { createRunPlacement, type PlacementMap } from '../../system/clients/placement.js';
 import { startCoroutine } from '../../system/clients/session.js';
+import { boundaryOf } from '../../system/clients/transactions.js';
 import { type EdgeKind, type EdgeTarget, parseEdgeTarget } from '../../system/edge-kinds.js';
 import { isOwnRequirement, requirementsOf } from '../../system/requirements.js';
 import type { EdgeSetup, System } from '../../system/system.js';
@@ -76,7 +77,9 @@ export function createEdgeBasis(system: System, setup: EdgeSetup, options: EdgeO
   const groups = system.groups?.(settings, nodes);
   const required = Object.keys(operations).filter((name) => operations[name].feature === undefined);
   const mix = setup.mix ?? system.defaultMix ?? Object.fromEntries(required.map((name) => [name, 1]));
-  const { updates, reads } = splitMix(mix, operations);
+  const { updates: allUpdates, reads } = splitMix(mix, operations);
+  // A step with a read or a write gets a transaction of its own.
+  const updates = allUpdates.filter((name) => boundaryOf(operations[name]) === undefined);
   const findsItsServer = isExact || updates.every((name) => 'program' in operations[name]);
   return {
     ...options,

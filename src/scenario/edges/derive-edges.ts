@@ -25,7 +25,7 @@ import { injectToleratedFaults } from './faults.js';
 import { listTestedOperations, rejectInvalidRequests } from './invalid-requests.js';
 import { interruptRecovery } from './restarts.js';
 import { retryLate } from './retries.js';
-import { loseReplies, repeatRequests, runLong, useOtherSize } from './unusual-loads.js';
+import { contendForKeys, loseReplies, repeatRequests, runLong, useOtherSize } from './unusual-loads.js';
 import {
   addUnknownFields,
   dumpLaterPage,
@@ -50,6 +50,7 @@ const DEFAULT_SETUPS: readonly EdgeSetup[] = [{ nodes: 3 }, { nodes: 4 }, { node
 
 const VARIATIONS: readonly ((basis: EdgeBasis) => Edge[])[] = [
   runLong,
+  contendForKeys,
   loseReplies,
   addUnknownFields,
   useLargeNumbers,

@@ -13,6 +13,7 @@ import { readFieldPath, withFieldPath } from '../../history/rename.js';
 import type { Requirement } from '../../history/requirement.js';
 import type { Body } from '../../hosts/node-api/message.js';
 import { TX_ARGUMENT } from '../../system/clients/operation-builders.js';
+import { boundaryOf } from '../../system/clients/transactions.js';
 import { FLAWS, type Flaw } from '../../system/edge-kinds.js';
 import {
   argumentSchemasOf,
@@ -118,11 +119,17 @@ function listFields(basis: EdgeBasis, { operation }: EdgeCall, body: Body): Requ
     .filter(({ path }) => readFieldPath(body, path) !== undefined);
 }
 
-/** A user's operation may be left out of the mix, as a final read often is. Those of a built-in protocol then need other settings. */
+/**
+ * A user's operation may be left out of the mix, as a final read often is. Those of a built-in protocol then need other settings.
+ * A raw request belongs to no transaction, so the steps of one are left out.
+ */
 export function listTestedOperations({ system: { operations }, isExact, updates, reads }: EdgeBasis): string[] {
   return isExact
     ? [...updates, ...reads]
-    : Object.keys(operations).filter((name) => operations[name].feature === undefined);
+    : Object.keys(operations).filter(
+        (name) =>
+          operations[name].feature === undefined && !operations[name].joinsTransaction && !boundaryOf(operations[name]),
+      );
 }
 
 /** Returns a valid call of each operation, with one for each type of request that moves money. */

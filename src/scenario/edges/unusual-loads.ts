@@ -1,6 +1,7 @@
 /** Workloads that are unusual in one way: their length, their number of nodes, or what happens to the clients' messages. */
 
-import { CHECKS_OF_ONE_CLIENT, meaningOf } from '../../history/meaning.js';
+import { CHECKS_OF_ONE_CLIENT, declaresMeaning, meaningOf } from '../../history/meaning.js';
+import { findBoundary } from '../../system/clients/transactions.js';
 import {
   buildFirstRequest,
   type ClusterOptions,
@@ -74,6 +75,28 @@ export function runLong(basis: EdgeBasis): Edge[] {
   ];
 }
 
+/** The other workloads leave clients time to think, so their transactions and scans seldom meet. */
+export function contendForKeys(basis: EdgeBasis): Edge[] {
+  if (!['begin', 'scan'].some((meaning) => declaresMeaning(basis.system.spec, meaning))) return [];
+  // Each period has other keys in common.
+  const periods = Array.from({ length: 20 }, (_, i) => ({
+    at: `${50 * i}ms`,
+    for: '25ms',
+    think: '0ms',
+    contend: true,
+  }));
+  const workload = { clients: 5, operations: 300, think: { uniform: ['0ms', '4ms'] }, periods, calm: 'all' };
+  return [
+    {
+      name: 'contention',
+      title: 'clients contend for a few keys',
+      comment: 'Reads of several keys overlap the writes of those keys.',
+      requirements: [],
+      keys: { ...describeLoad(basis, workload), network: NETWORK },
+    },
+  ];
+}
+
 function listRequestTypes(basis: EdgeBasis, operations: readonly string[]): string[] {
   const calls = operations.map((name) => drawCall(basis, name, basis.nodes[0], { round: 0 }));
   return [...new Set(calls.flatMap((call) => buildFirstRequest(basis, call, 't')?.type ?? []))];
@@ -81,7 +104,9 @@ function listRequestTypes(basis: EdgeBasis, operations: readonly string[]): stri
 
 /** A client that misses a reply may never release a lock, or stop halfway through a program. Only a system that tolerates loss must recover from that. */
 function survivesLostReply({ system: { spec, operations }, isExact }: EdgeBasis, operation: string): boolean {
-  const needsFollowUp = 'program' in operations[operation] || meaningOf(spec, operation) === 'acquire';
+  const { joinsTransaction } = operations[operation];
+  const needsFollowUp =
+    'program' in operations[operation] || meaningOf(spec, operation) === 'acquire' || joinsTransaction;
   return isExact || spec.tolerates.loss || !needsFollowUp;
 }
 
@@ -89,7 +114,7 @@ function survivesLostReply({ system: { spec, operations }, isExact }: EdgeBasis,
 export function loseReplies(basis: EdgeBasis): Edge[] {
   const { system, isExact, isSimulated } = basis;
   const updates = (findLedger(basis)?.operations ?? basis.updates).filter((name) => survivesLostReply(basis, name));
-  const requests = listRequestTypes(basis, updates);
+  const requests = listRequestTypes(basis, [...updates, findBoundary(system.operations, 'commit') ?? []].flat());
   const replies = Object.entries(system.spec.messages).flatMap(([type, { answers = '', alsoAnswers = [] }]) =>
     [answers, alsoAnswers].flat().some((request) => requests.includes(request)) ? type : [],
   );

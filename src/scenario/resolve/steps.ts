@@ -1,5 +1,6 @@
 import { GIVEN_CLIENT, ID_PATTERN } from '../../history/event.js';
 import type { Group } from '../../history/header.js';
+import { ownNameFor } from '../../history/meaning.js';
 import { listReferences } from '../../history/references.js';
 import { traitsOf } from '../../history/traits.js';
 import { parseDuration } from '../../hosts/node-api/duration.js';
@@ -232,6 +233,12 @@ function resolveRequest(
     ...path,
     'do',
   ]);
+  if (system?.operations[operation]?.joinsTransaction && (args.txn ?? null) === null)
+    document.report({
+      path: [...path, 'do'],
+      message: `${step.client} has begun no transaction that ${operation} could end`,
+      expected: `an earlier step in which ${step.client} sends ${ownNameFor(system.spec, 'begin')}, or "txn: {from: STEP.txn}"`,
+    });
   context.earlier.add(operation).add(String(step.as ?? operation));
   if (!allowsUnknownNames && system?.operations[operation]?.feature === MIGRATION_FEATURE)
     checkMigration(document, args as MigrationArguments, [...path, 'do', operation]);

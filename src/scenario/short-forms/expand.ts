@@ -22,6 +22,7 @@ import {
   withoutChild,
 } from './edit.js';
 import { expandShortFault, expandShortSteps } from './steps.js';
+import { expandTransactionSteps } from './transactions.js';
 
 export const SCENARIO_KEY_ALIASES = {
   name: 'scenario',
@@ -50,6 +51,9 @@ export function expandShortForms(
     changeItems(all, (one) => (one.kind === 'map' ? expandShortFault(one, faults) : one)),
   );
   root = changeChild(root, 'steps', (steps) => expandShortSteps(steps, { system, faults, firstNode, nodeNames }));
+  const isGenerated = scalarValueOf(childOf(root, 'generated')) === true;
+  if (system)
+    root = changeChild(root, 'steps', (steps) => expandTransactionSteps(steps, system, firstNode, isGenerated));
   return moveAccounts(root, system);
 }
 

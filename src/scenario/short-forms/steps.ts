@@ -143,8 +143,9 @@ function completeOperation(written: YamlMap, vocabulary: StepVocabulary, nextCli
   let step =
     system && Object.hasOwn(system.operations, name) ? expandArguments(written, name, system, vocabulary) : written;
   if (!step.entries.has('client')) step = withChild(step, 'client', scalarAt(step, nextClient()));
-  // A system with clusters routes the request by its account.
-  if (!step.entries.has('at') && system?.groups === undefined) step = withChild(step, 'at', scalarAt(step, firstNode));
+  // A system with clusters routes the request by its account, and a step of a transaction follows its `begin`.
+  const isRouted = system?.groups !== undefined || system?.operations[name]?.joinsTransaction;
+  if (!step.entries.has('at') && !isRouted) step = withChild(step, 'at', scalarAt(step, firstNode));
   const { properties = {} } = Object(system?.spec.messages[`${name}_ok`]?.body);
   const field = ['balance', 'value'].find((one) => one in properties);
   return changeChild(step, 'expect', (expected) =>

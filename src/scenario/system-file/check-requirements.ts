@@ -2,8 +2,9 @@
 
 import { RECORDED_OBJECT_OPERATIONS } from '../../../checkers/evidence/workloads/recorded-objects.js';
 import { areReadsSnapshots } from '../../../checkers/snapshot-consistency/bank-reads.js';
+import { hasStoreSnapshots } from '../../../checkers/snapshot-consistency/store-reads.js';
 import type { SystemSpec } from '../../history/header.js';
-import { meaningOf, VOCABULARY, vocabularyEntryOf } from '../../history/meaning.js';
+import { declaresMeaning, meaningOf, VOCABULARY, vocabularyEntryOf } from '../../history/meaning.js';
 import { traitsOf } from '../../history/traits.js';
 import { joinWithOr } from '../../support/text/format-text.js';
 import type { System } from '../../system/system.js';
@@ -53,11 +54,22 @@ const STORE_UPDATES = ['write', 'put', 'cas', 'append', 'broadcast'];
 const STORE: Way = {
   // The value of a counter does not show which adds it includes.
   holds: (spec, meanings, hasCounter) =>
-    withMeanings([...STORE_UPDATES, ...(hasCounter ? [] : ['add'])], ['read', 'get']).holds(spec, meanings),
+    withMeanings(
+      [...STORE_UPDATES, ...(hasCounter ? [] : ['add'])],
+      ['read', 'get', ...(declaresMeaning(spec, 'scan') ? ['scan'] : [])],
+    ).holds(spec, meanings),
   advice: 'operations that mean write and read',
 };
 const REGISTERS = withMeanings(['write', 'put', 'cas'], ['read', 'get']);
-const TRANSACTIONS = withMeanings(['txn']);
+const TRANSACTIONS: Way = {
+  holds: (spec, meanings) => meanings.includes('txn') || declaresMeaning(spec, 'begin'),
+  advice: 'an operation that means txn, or operations that mean begin, get, put and commit',
+};
+const STORE_SNAPSHOTS: Way = {
+  holds: (spec, meanings) =>
+    hasStoreSnapshots({ spec }) && withMeanings(['write', 'put', 'cas', 'txn']).holds(spec, meanings),
+  advice: 'operations that mean put and scan',
+};
 
 /** These banks have operations and events that the checks know by other means. */
 const BUILT_IN_BANK: Way = { holds: (spec) => traitsOf(spec).prescribesProtocol };
@@ -73,7 +85,7 @@ const WAYS_BY_CHECK: Readonly<Record<string, readonly Way[]>> = {
   'monotonic-reads': SESSION_WAYS,
   'monotonic-writes': SESSION_WAYS,
   'writes-follow-reads': SESSION_WAYS,
-  'snapshot-consistency': [LEDGER_WITH_FULL_READS, MARKER_SNAPSHOTS],
+  'snapshot-consistency': [LEDGER_WITH_FULL_READS, STORE_SNAPSHOTS, MARKER_SNAPSHOTS],
   'mutual-exclusion': [withSection('mutualExclusion')],
   serializability: [LEDGER, TRANSACTIONS, VERSIONED_BALANCES],
   'money-conservation': [LEDGER, BUILT_IN_BANK, REPORTED_WRITES, REPORTED_TRANSFERS],
@@ -102,6 +114,8 @@ export function findUnmetRequirement(
 ): string | undefined {
   if (checker === 'linearizability' && model === undefined)
     return 'a model, as in {linearizability: {model: register}}';
+  if (checker === 'linearizability' && (model === 'register' || model === 'map') && declaresMeaning(spec, 'begin'))
+    return 'the model multi-register, because the store has transactions';
   const listed = checker === 'linearizability' ? listWaysOfModel(model) : WAYS_BY_CHECK[checker];
   const ways = checker === 'serializability' && level === 'causal' ? [...listed!, REGISTERS] : listed;
   const names = Object.keys(operations);

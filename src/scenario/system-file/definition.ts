@@ -99,6 +99,8 @@ export interface OperationDefinition {
   program?: ClientProgram['program'];
   /** @internal No file has this key. A section sets it. */
   template?: RequestTemplate;
+  /** @internal Its meaning sets this. */
+  joinsTransaction?: boolean;
 }
 
 /** A message between nodes, or a local event. */

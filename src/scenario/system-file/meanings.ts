@@ -11,6 +11,7 @@ import { mergeFieldSchemas } from './field-schemas.js';
 import { hasMoneyChecks } from './ledger.js';
 import { keepsExchange } from './operations.js';
 import type { SystemFileSource } from './source.js';
+import { findDefinitionMeaning, validateTransactions, withImpliedMeanings, withTxnArgument } from './transactions.js';
 
 /**
  * Completes the operations of a system file from their meanings, and writes those meanings down for the header.
@@ -66,12 +67,14 @@ interface MeaningScope {
 
 /** Returns the operations with the keys that their meanings supply, and the meanings of those that need a translation. */
 export function applyMeanings(source: SystemFileSource, document: SystemDocument, base: System | undefined) {
-  const written = Object.fromEntries(Object.entries(document.operations ?? {}).map(([name, one]) => [name, one ?? {}]));
+  const listed = Object.fromEntries(Object.entries(document.operations ?? {}).map(([name, one]) => [name, one ?? {}]));
   const checks = new Map(
     (document.checks ?? []).flatMap((check): [string, Fields][] =>
       typeof check === 'string' ? [[check, {}]] : Object.entries(check).map(([name, one]) => [name, Object(one)]),
     ),
   );
+  const written = withImpliedMeanings(document, listed, checks);
+  validateTransactions(source, document, written, checks);
   const scope = { document, base, checks, written };
   const definitions: Definitions = {};
   const operations: Record<string, OperationMeaning> = {};
@@ -94,7 +97,10 @@ export function applyMeanings(source: SystemFileSource, document: SystemDocument
         expected: 'another name, here and in "snapshots"',
       });
     const isUsable = means !== undefined && (!isMoney || hasAccounts(scope));
-    definitions[name] = isUsable ? completeDefinition(scope, name, definition, means) : definition;
+    definitions[name] = withTxnArgument(
+      written,
+      isUsable ? completeDefinition(scope, name, definition, means) : definition,
+    );
     const parent = base?.operations[name];
     const meaning = parent && keepsExchange(definition, parent) ? undefined : describeMeaning(name, definition, means);
     const isNamesake = means === undefined && isMoneyOperation(name) && hasMoneyChecks(document);
@@ -112,8 +118,8 @@ function findMeaning(scope: MeaningScope, name: string, { means, args }: Operati
   if (means !== undefined) return means;
   const { base, checks, document } = scope;
   if (name === (document.totals ?? base?.spec.totals)?.read) return 'balances';
-  const state = vocabularyEntryOf(name)?.state;
-  if (state === undefined) return undefined;
+  const { state, mustBeDeclared } = vocabularyEntryOf(name) ?? {};
+  if (state === undefined || mustBeDeclared) return undefined;
   if (state === 'money') {
     const needed = Object.hasOwn(base?.operations ?? {}, name) ? undefined : DEFINING_ARGUMENTS[name];
     const lacksArgument = needed !== undefined && typeof args === 'object' && !(needed in args);
@@ -177,7 +183,10 @@ function isProperPart(given: readonly string[], all: readonly string[]): boolean
 function listSuppliedArguments(scope: MeaningScope, name: string, definition: OperationDefinition, means: string) {
   const { checks, written, base, document } = scope;
   const isCounter = checks.has('counter') || mentions(definition, 'delta');
-  const hasKeys = checks.get('linearizability')?.model === 'map' || Object.values(written).some(mentionsKey);
+  const hasKeys =
+    checks.get('linearizability')?.model === 'map' ||
+    Object.values(written).some(mentionsKey) ||
+    readsSeveralKeys(written);
   const inherited = (base?.operations[name]?.arguments as { properties?: object } | undefined)?.properties;
   return vocabularyEntryOf(means)!.args.filter((argument) => {
     if (argument === 'key') return mentionsKey(definition) || (hasKeys && definition.means !== undefined);
@@ -193,6 +202,8 @@ function listSuppliedArguments(scope: MeaningScope, name: string, definition: Op
 function mentions({ args = {}, rename = {}, template }: OperationDefinition, argument: string) {
   return argument in args || argument in rename || template?.placeholders.includes(argument) === true;
 }
+
+const readsSeveralKeys = (written: Definitions) => findDefinitionMeaning(written, 'begin', 'scan') !== undefined;
 
 const mentionsKey = (definition: OperationDefinition) => mentions(definition, 'key');
 
@@ -231,7 +242,7 @@ function chooseGenerator(scope: MeaningScope, means: string, argument: string): 
   if (hasTextValues && argument === 'value') return { text: ['unique', ','] };
   // A comparison rarely succeeds unless values repeat.
   const hasCas = Object.entries(written).some(([name, one]) => (one.means ?? name) === 'cas');
-  const needsUnique = SESSION_CHECKS.some((check) => checks.has(check));
+  const needsUnique = SESSION_CHECKS.some((check) => checks.has(check)) || readsSeveralKeys(written);
   if (means === 'cas' && argument === 'from') {
     // No fixed range has the unique values, so a client expects what some read has returned.
     const read = Object.keys(written).find((name) => ['read', 'get'].includes(written[name]!.means ?? name));

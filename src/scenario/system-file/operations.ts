@@ -92,6 +92,7 @@ export function compileOperations(
       ...(txArguments.length > 0 && { txArguments }),
       ...(readOnly !== undefined && { readOnly }),
       ...(request !== name && { requestType: request }),
+      ...(definition.joinsTransaction && { joinsTransaction: true }),
       draw,
       ...(parent && definition.args === undefined && { arguments: parent.arguments, draw: parent.draw }),
       ...(program !== undefined

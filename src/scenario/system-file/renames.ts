@@ -14,7 +14,14 @@ const OPTIONAL_FIELDS = [
   ...['tx', 'clock', 'vclock', 'request', 'snapshot', 'account', 'from', 'to', 'amount', 'change', 'balance'],
   ...['version', 'previous', 'transfers', 'id'],
 ];
-const ELEMENT_FIELDS = ['legs.account', 'legs.change', 'balances.account', 'balances.balance'];
+const ELEMENT_FIELDS = [
+  'legs.account',
+  'legs.change',
+  'balances.account',
+  'balances.balance',
+  'values.key',
+  'values.value',
+];
 
 /**
  * Reports the keys of `rename` that are neither an argument nor a result. The names of results are free unless only

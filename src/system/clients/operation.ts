@@ -34,6 +34,8 @@ interface OperationBase {
   requestType?: string;
   /** How its fields map to the checks'. Its arguments have the checks' names, and the history has the user's. */
   meaning?: OperationMeaning;
+  /** Whether it carries the `txn` of an interactive transaction. A request without one gets a transaction of its own. */
+  joinsTransaction?: boolean;
   /** Whether an error means that its request had no effect. By default, its code decides. */
   isDefinite?(error: Body): boolean;
   /** Generates random arguments for a workload. */

@@ -62,7 +62,12 @@ export interface OperationRequest {
   filled?: Omit<ReferenceEvent, 'client'>;
   /** Present with `route: sticky`. */
   contacts?: ClientContext['contacts'];
+  /** Makes a `begin`, `commit` or `abort` stand for a whole transaction with these reads and writes. */
+  steps?: readonly TransactionStep[];
 }
+
+/** `pause` is the time from its completion to the next request, in ns. */
+export type TransactionStep = Pick<OperationRequest, 'name' | 'operation' | 'arguments'> & { pause: number };
 
 /** The result of an operation. `fail` means that it provably had no effect, and `info` that its outcome is unknown. */
 export interface OperationCompletion {

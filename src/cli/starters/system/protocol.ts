@@ -2,7 +2,13 @@
 
 import { operationsReadBy } from '../../../../checkers/evidence/calls/operation-fields.js';
 import type { MessageSpec, SystemSpec } from '../../../history/header.js';
-import { isMoneyOperation, isSessionCheck, meaningOf, operationMeaningOf } from '../../../history/meaning.js';
+import {
+  isMoneyOperation,
+  isSessionCheck,
+  meaningOf,
+  operationMeaningOf,
+  vocabularyEntryOf,
+} from '../../../history/meaning.js';
 import { renameSchemaFields } from '../../../history/rename.js';
 import { traitsOf } from '../../../history/traits.js';
 import type { Body } from '../../../hosts/node-api/message.js';
@@ -152,6 +158,8 @@ const RESULT_SCHEMAS: Readonly<Record<string, TypeSchema>> = {
   dequeue: VALUE,
   cas: { properties: { ok: { type: 'boolean' } } },
   txn: { required: ['ops'], properties: { ops: { type: 'array' } } },
+  begin: { required: ['txn'] },
+  scan: { required: ['values'], properties: { values: { type: 'object' } } },
   generate: { required: ['id'] },
 };
 
@@ -164,7 +172,9 @@ function describeResult(spec: SystemSpec, operation: string): TypeSchema {
     (name) =>
       isSessionCheck(spec, name) || operationsReadBy({ name, options: spec.checkOptions?.[name] ?? {} }).has(means),
   );
-  const isMeant = (declared !== undefined || isMoney || isRead) && Object.hasOwn(RESULT_SCHEMAS, means);
+  const isMeant =
+    (declared !== undefined || isMoney || (isRead && !vocabularyEntryOf(means)?.mustBeDeclared)) &&
+    Object.hasOwn(RESULT_SCHEMAS, means);
   const { required = [], properties = {} } = isMeant ? RESULT_SCHEMAS[means] : {};
   const words = Object.keys(results ?? {}).map(parseResultWord);
   const schema = {

@@ -32,6 +32,11 @@ export type SabotageName =
   | 'applies an update twice'
   | 'books a retry again'
   | 'loses an update to a race'
+  | 'allows write skew'
+  | 'reads past its snapshot'
+  | 'shows uncommitted writes'
+  | 'keeps the writes of an abort'
+  | 'tears a scan'
   | 'has sums of 32 bits'
   | 'has a replica that never applies'
   | 'ignores the session'
@@ -44,7 +49,7 @@ export type SabotageName =
   | 'reuses a fencing token';
 
 export interface OperationBlueprint {
-  /** A meaning of the vocabulary, or `work` or `say`, which have none. */
+  /** A meaning of the vocabulary, or `work` or `say`, which have none. `getInTxn` and `putInTxn` carry a `txn`. */
   kind: string;
   name: string;
   request?: string;
@@ -66,6 +71,8 @@ export interface Blueprint {
   accounts?: Record<string, number>;
   /** Whether amounts have up to two decimals. */
   hasDecimals: boolean;
+  /** How a store with interactive transactions isolates them. */
+  isolation?: 'snapshot' | 'optimistic' | 'locking';
   /** Without any, a ledger gets those of its level. */
   checks: string[];
   consistency?: string;
@@ -105,7 +112,11 @@ export const EXTRAS = [
 
 export type Extra = (typeof EXTRAS)[number];
 
-export const isRead = (kind: string): boolean => ['read', 'get', 'balance', 'balances'].includes(kind);
+export const isRead = (kind: string): boolean => ['read', 'get', 'scan', 'balance', 'balances'].includes(kind);
+
+export const meaningOfKind = (kind: string): string => kind.replace(/InTxn$/, '');
+
+export const takesKey = (kind: string): boolean => !['begin', 'commit', 'abort', 'scan'].includes(kind);
 
 export const isService = (host: HostKind): boolean => host.endsWith('-service');
 

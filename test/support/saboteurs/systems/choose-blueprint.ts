@@ -68,6 +68,7 @@ export function chooseBlueprint(seed: number): Blueprint {
     warmUpMs: delaysInit ? 0 : startMs,
     initDelayMs: delaysInit ? startMs : 0,
   };
+  if (hasOperation(draft, 'begin')) draft.isolation = choices.oneOf('isolation', ['snapshot', 'optimistic', 'locking']);
   // Two nodes on FIFO links never hold a message back, so no run could exercise the check of their broadcast.
   if (data === 'broadcast' && draft.nodeCounts?.every((count) => count < 3)) draft.tolerates.reordering = true;
   return { ...draft, ...chooseChecks(choices, draft) };
@@ -131,9 +132,10 @@ function listValidChecks(draft: Blueprint): string[] {
   const readsAtSeveralNodes = hasLag || (architecture !== 'single' && draft.follower !== 'refuses');
   const isValid: Record<string, boolean> = {
     linearizability: !hasLag && ['ledger', 'register', 'map', 'queue'].includes(data),
-    serializability: hasOneOrder && (data === 'ledger' || data === 'transactions'),
+    serializability: hasOneOrder && draft.isolation !== 'snapshot' && (data === 'ledger' || data === 'transactions'),
     'money-conservation': data === 'ledger',
-    'snapshot-consistency': hasOneOrder && hasOperation(draft, 'balances'),
+    'snapshot-consistency':
+      hasOneOrder && hasOperation(draft, 'balances', 'begin', 'scan') && !hasOperation(draft, 'delete', 'append'),
     set: data === 'set',
     counter: data === 'counter',
     'replica-agreement': readsAtSeveralNodes && data !== 'queue' && data !== 'transactions',

@@ -1,4 +1,12 @@
-import { type Architecture, type Blueprint, type Fields, isRead, type OperationBlueprint } from './blueprint.js';
+import {
+  type Architecture,
+  type Blueprint,
+  type Fields,
+  isRead,
+  meaningOfKind,
+  type OperationBlueprint,
+  takesKey,
+} from './blueprint.js';
 import type { Choices } from './choices.js';
 
 type Data = Blueprint['data'];
@@ -22,6 +30,12 @@ const KINDS: Record<string, { names: string[]; fields: string[] }> = {
   enqueue: { names: ['push', 'submit'], fields: ['value'] },
   dequeue: { names: ['pop', 'take'], fields: ['value'] },
   txn: { names: ['batch', 'commit'], fields: ['ops'] },
+  begin: { names: ['open', 'start'], fields: ['txn'] },
+  getInTxn: { names: ['fetch', 'lookUp'], fields: ['txn', 'value'] },
+  putInTxn: { names: ['store', 'stage'], fields: ['txn', 'value'] },
+  commit: { names: ['finish', 'seal'], fields: ['txn', 'result'] },
+  abort: { names: ['rollback', 'cancel'], fields: ['txn'] },
+  scan: { names: ['list', 'export'], fields: ['values'] },
   send: { names: ['wire', 'tip'], fields: ['tx', 'amount', 'result'] },
   snapshot: { names: ['audit', 'photo'], fields: [] },
   work: { names: ['compact', 'print'], fields: [] },
@@ -34,6 +48,7 @@ const OWN_FIELDS: Record<string, string[]> = {
   ...{ account: ['owner', 'card.owner'], balance: ['funds', 'card.funds'], balances: ['accounts', 'sheet.all'] },
   ...{ key: ['slot', 'item.name'], value: ['text', 'item.body'], ops: ['steps', 'plan.steps'] },
   ...{ element: ['guest', 'item.guest'], delta: ['n', 'change.by'] },
+  ...{ txn: ['handle', 'unit.id'], values: ['rows', 'table.all'] },
 };
 
 const KEY_GENERATORS = [
@@ -70,9 +85,15 @@ export function chooseOperations(
   data: Data,
   architecture: Architecture,
 ): Pick<Blueprint, 'operations' | 'hasKeys' | 'accounts' | 'hasDecimals'> {
-  const kinds = chooseKinds(choices, data, architecture);
+  const basic = chooseKinds(choices, data, architecture);
+  const mayScan = (data === 'register' || data === 'map' || basic.includes('begin')) && architecture !== 'shards';
+  const kinds = mayScan && choices.chance('scan', 0.3) ? [...basic, 'scan'] : basic;
   const mayHaveKeys = ['register', 'set', 'counter', 'queue', 'lock'].includes(data);
-  const hasKeys = data === 'map' || (mayHaveKeys && (architecture === 'shards' || choices.chance('keys', 0.6)));
+  const hasKeys =
+    data === 'map' ||
+    kinds.includes('scan') ||
+    kinds.includes('begin') ||
+    (mayHaveKeys && (architecture === 'shards' || choices.chance('keys', 0.6)));
   const decimal = data === 'ledger' ? 1 : 0;
   const scale = choices.weighted('money', { usual: 5, poor: 1, own: 2, cents: 2, huge: 1, decimal });
   const { balance, amount }: { balance: number; amount?: object } = MONEY_SCALES[scale];
@@ -87,7 +108,7 @@ export function chooseOperations(
   function chooseArguments(kind: string): Fields {
     const { fields } = KINDS[kind]!;
     return {
-      ...(hasKeys && withKeyGenerator.includes(kind) && { key: keyGenerator }),
+      ...(hasKeys && takesKey(kind) && withKeyGenerator.includes(kind) && { key: keyGenerator }),
       ...(fields.includes('tx') && !hasTx && { tx: null }),
       ...(fields.includes('amount') && amount !== undefined && { amount }),
       ...(kind === 'txn' && choices.chance('appends', 0.5) && { ops: APPENDS }),
@@ -98,14 +119,18 @@ export function chooseOperations(
 
   function describe(kind: string): OperationBlueprint {
     const args = chooseArguments(kind);
-    if (naming === 'default') return { kind, name: kind, rename: {}, args };
+    if (naming === 'default') return { kind, name: meaningOfKind(kind), rename: {}, args };
     const name = choices.oneOf(`name of ${kind}`, KINDS[kind]!.names);
     const added = kind === 'add' ? [data === 'set' ? 'element' : 'delta'] : [];
-    const fields = [...KINDS[kind]!.fields, ...added, ...(hasKeys && kind !== 'work' ? ['key'] : [])].filter(
-      (field) => args[field] !== null && !(data === 'snapshots' && field === 'account'),
-    );
-    const renamed = fields.filter((field) => choices.chance(`rename ${field}`, 0.7));
+    const fields = [
+      ...KINDS[kind]!.fields,
+      ...added,
+      ...(hasKeys && takesKey(kind) && kind !== 'work' ? ['key'] : []),
+    ].filter((field) => args[field] !== null && !(data === 'snapshots' && field === 'account'));
     const hasWords = fields.includes('result') && choices.chance('own words', 0.6);
+    // Without words of its own, a commit refuses with an error.
+    const sent = fields.filter((field) => field !== 'result' || kind !== 'commit' || hasWords);
+    const renamed = sent.filter((field) => choices.chance(`rename ${field}`, 0.7));
     return {
       kind,
       name,
@@ -149,7 +174,9 @@ function chooseKinds(choices: Choices, data: Data, architecture: Architecture): 
     case 'queue':
       return ['enqueue', 'dequeue'];
     case 'transactions':
-      return ['txn'];
+      return choices.chance('interactive', 0.6)
+        ? ['begin', 'getInTxn', 'putInTxn', 'commit', ...optional('abort')]
+        : ['txn'];
     case 'lock':
     case 'lease':
       return ['work'];

@@ -25,6 +25,9 @@ const findsLoss = (system: Blueprint) =>
 
 const hasSums = (system: Blueprint) => countsUpdates(system) && ['ledger', 'counter'].includes(system.data);
 
+const checksIsolation = (system: Blueprint) =>
+  hasOperation(system, 'begin') && lists(system, 'serializability', 'snapshot-consistency');
+
 /** Whether each sabotage applies to a system. */
 const SABOTAGES: Record<SabotageName, (system: Blueprint) => boolean> = {
   'stores nothing': findsLoss,
@@ -55,6 +58,13 @@ const SABOTAGES: Record<SabotageName, (system: Blueprint) => boolean> = {
   'invents a message': (system) => system.data === 'broadcast',
   'reuses a fencing token': (system) => system.data === 'lease',
   'loses an update to a race': (system) => system.data === 'transactions' && lists(system, 'serializability'),
+  'allows write skew': (system) => hasOperation(system, 'begin') && lists(system, 'serializability'),
+  // An optimistic store finds that out at the commit, unless the transaction only reads.
+  'reads past its snapshot': checksIsolation,
+  'shows uncommitted writes': checksIsolation,
+  'keeps the writes of an abort': (system) => checksIsolation(system) && hasOperation(system, 'abort'),
+  'tears a scan': (system) =>
+    hasOperation(system, 'scan') && !hasOperation(system, 'begin') && lists(system, 'snapshot-consistency'),
 };
 
 function listSabotages(system: Blueprint): SabotageName[] {

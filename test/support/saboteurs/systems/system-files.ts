@@ -1,7 +1,15 @@
 import { pathToFileURL } from 'node:url';
 import { dump } from 'js-yaml';
 import { compiledEntry } from '../../../../src/support/package-root.js';
-import { type Blueprint, type Fields, isRead, isService, leaseMsOf, type OperationBlueprint } from './blueprint.js';
+import {
+  type Blueprint,
+  type Fields,
+  isRead,
+  isService,
+  leaseMsOf,
+  meaningOfKind,
+  type OperationBlueprint,
+} from './blueprint.js';
 
 const urlOf = (source: string) => JSON.stringify(pathToFileURL(compiledEntry(source)).href);
 
@@ -58,11 +66,12 @@ function describeHost({ host }: Blueprint): Fields {
 function describeOperation({ host, has, data, names }: Blueprint, operation: OperationBlueprint): Fields {
   const { kind, name, request, replyType, rename, args, words } = operation;
   if (kind === 'work') return args.key === undefined ? {} : { args: toNestedGenerator(names.lock!, args.key) };
-  const mapsMissingKey = has.missingKeyError && (data === 'register' || data === 'map') && isRead(kind);
+  const mapsMissingKey =
+    has.missingKeyError && (data === 'register' || data === 'map') && isRead(kind) && kind !== 'scan';
   return {
     ...(host === 'http-service' && { http: `POST /${name}` }),
     ...(host === 'nats-service' && { nats: `generated.${name}` }),
-    ...(kind !== 'say' && { means: kind }),
+    ...(kind !== 'say' && { means: meaningOfKind(kind) }),
     ...(request && !isService(host) && { request, replyType }),
     ...(Object.keys(args).length > 0 && { args }),
     ...(Object.keys(rename).length > 0 && { rename }),

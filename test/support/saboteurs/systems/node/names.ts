@@ -1,6 +1,6 @@
 /** Translates between a system's own names and those of the checks. It shares no code with Touchstone's translation. */
 
-import type { Blueprint, Fields, OperationBlueprint } from '../blueprint.js';
+import { type Blueprint, type Fields, type OperationBlueprint, takesKey } from '../blueprint.js';
 
 export const getPath = (fields: Fields, path: string): Fields[string] =>
   path.split('.').reduce((inner, name) => inner?.[name], fields);
@@ -18,13 +18,14 @@ const ARGUMENTS: Record<string, string[]> = {
   ...{ deposit: ['tx', 'account', 'amount'], withdraw: ['tx', 'account', 'amount'], balance: ['account'] },
   ...{ write: ['value'], put: ['value'], append: ['value'], enqueue: ['value'], cas: ['from', 'to'] },
   ...{ txn: ['ops'], snapshot: ['snapshot'] },
+  ...{ getInTxn: ['txn'], putInTxn: ['txn', 'value'], commit: ['txn'], abort: ['txn'] },
 };
 
 /** Returns the arguments that the system's file gives an operation. One that the request lacks is undefined. */
 export function readArguments(system: Blueprint, { kind, rename, args }: OperationBlueprint, body: Fields): Fields {
   if (kind === 'work') return system.hasKeys ? { key: getPath(body, system.names.lock!) } : {};
   const own = kind === 'add' ? [system.data === 'set' ? 'element' : 'delta'] : (ARGUMENTS[kind] ?? []);
-  const names = [...own, ...(system.hasKeys ? ['key'] : [])].filter(
+  const names = [...own, ...(system.hasKeys && takesKey(kind) ? ['key'] : [])].filter(
     (name) => args[name] !== null && !(name === 'account' && system.data === 'snapshots'),
   );
   return Object.fromEntries(names.map((name) => [name, getPath(body, rename[name] ?? name)]));

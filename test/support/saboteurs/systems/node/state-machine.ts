@@ -1,6 +1,7 @@
 import { ERROR_CODES } from '../../../../../src/history/error-codes.js';
 import { type Blueprint, type Fields, isRead } from '../blueprint.js';
 import type { Command, Outcome } from './service.js';
+import { createTransactionalStore } from './transactions.js';
 
 /** One copy of a system's data. `stamp` orders concurrent writes of a key, and by default the latest wins. */
 export type StateMachine = (command: Command, stamp?: string) => Outcome;
@@ -12,7 +13,7 @@ const LOCKING_UPDATE = 12;
 
 export function createStateMachine(system: Blueprint, balances: Record<string, number>): StateMachine {
   const { sabotage, has, architecture } = system;
-  const execute = createData(system, balances);
+  const execute = system.isolation === undefined ? createData(system, balances) : createTransactionalStore(system);
   /** The outcome of each update, by transaction ID or else by request. */
   const outcomes = new Map<string, Outcome>();
   const hasPositions = has.positions && system.data === 'ledger' && !['causal', 'shards'].includes(architecture);
@@ -53,8 +54,14 @@ function createData(system: Blueprint, balances: Record<string, number>) {
   const stamps = new Map<unknown, string>();
   /** The state before the latest transaction, which a racing one still sees. */
   let earlier = values;
+  /** What the last two updates have overwritten. A torn scan lacks the earlier of them. */
+  let overwritten: [key: unknown, value: unknown][] = [];
 
   return (command: Command, stamp: string | undefined, isKept: boolean): Outcome => {
+    if (command.kind === 'scan') {
+      const isTorn = system.sabotage === 'tears a scan' && overwritten[0]?.[0] !== overwritten[1]?.[0];
+      return { fields: { values: Object.fromEntries([...values, ...overwritten.slice(0, Number(isTorn))]) } };
+    }
     const changes = new Map<unknown, unknown>();
     const source = system.sabotage === 'loses an update to a race' ? earlier : values;
     const get = (key: unknown) => (changes.has(key) ? changes.get(key) : source.get(key)) ?? null;
@@ -68,6 +75,7 @@ function createData(system: Blueprint, balances: Record<string, number>) {
     for (const [key, value] of changes) {
       if (isOverwrite && stamp < (stamps.get(key) ?? '')) continue;
       if (isOverwrite) stamps.set(key, stamp);
+      overwritten = [...overwritten.slice(-1), [key, values.get(key) ?? null]];
       values.set(key, value);
     }
     return outcome;
