@@ -1,4 +1,4 @@
-import type { CustomModel } from '../../src/app/models/user-model.js';
+import type { CustomModel } from '../../checkers/base/user-model.js';
 import { type PlainObject, plainMap } from '../../test/generators/linearizability/plain-objects.js';
 
 const ACCOUNTS = 3;

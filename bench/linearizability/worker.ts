@@ -1,7 +1,7 @@
 import '../../src/features/index.js';
 import { setTimeout } from 'node:timers/promises';
 import { importFile } from '../../src/api/histories.js';
-import { adaptCustomModel } from '../../src/app/models/custom-model.js';
+import { adaptCustomModel } from '../../src/app/check-selection.js';
 import { callLogOf } from '../../src/history/call-log.js';
 import { BENCH_MODELS, type BenchModelName } from './models.js';
 

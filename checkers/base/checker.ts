@@ -2,6 +2,7 @@ import type { History } from '../../src/history/history.js';
 import { UserError } from '../../src/support/user-error.js';
 import type { MissedHazard } from './hazards.js';
 import type { Obligation } from './obligation.js';
+import type { LoadedModel } from './user-model.js';
 import type { Coverage, CoverageFacts, UncheckedRule, Verdict, Violation } from './verdict.js';
 
 /** Checks one property of a history. `check` must be deterministic and must not modify its arguments. */
@@ -48,6 +49,10 @@ export interface Checker {
   options?: { type: 'object'; additionalProperties: false; properties: Readonly<Record<string, CheckerOption>> };
   /** Present if the evidence in the history decides how the property is checked. `check` uses the first that applies. */
   methods?: readonly Method[];
+  /** The method for a system whose operations no other can read. `bindModel` makes a checker that uses it. */
+  modelMethod?: ModelMethod;
+  /** True for such a checker. */
+  usesModel?: boolean;
   check(history: History, options: Record<string, unknown>, budget?: TimeBudget): Findings;
   /**
    * Present if the checker has its own kind of run, which has no workload. Its obligations replace those of a workload in every
@@ -74,6 +79,10 @@ export interface Method {
   /** May assume that no earlier method of the checker applies. */
   applies(history: History, options: Record<string, unknown>): boolean;
   check: Checker['check'];
+}
+
+export interface ModelMethod extends Pick<Method, 'evidence'> {
+  check(history: History, model: LoadedModel, options: Record<string, unknown>, budget?: TimeBudget): Findings;
 }
 
 /** Returns a check that uses the first method that applies. `otherwise` explains what the history lacks if none does. */

@@ -33,6 +33,16 @@ export class BudgetExhaustedError extends Error {
   }
 }
 
+/** For work that only explains a verdict, which must not be lost if a slow model runs out of budget. Returns undefined then. */
+export function unlessOutOfBudget<Result>(work: () => Result): Result | undefined {
+  try {
+    return work();
+  } catch (error) {
+    if (error instanceof BudgetExhaustedError) return undefined;
+    throw error;
+  }
+}
+
 /** The defaults allow about a minute of work and 512 MiB. */
 export function createSearchBudget(steps = 4e9, cells = 1 << 27, isTimeUp?: () => boolean): SearchBudget {
   return { steps, cells, ...(isTimeUp && { isTimeUp }) };

@@ -90,6 +90,8 @@ export interface CoverageFacts {
   assumptions?: string[];
   /** For a user's rules that held, by ID: whether the run reached an assertion. A rule that it need not reach is absent. */
   testedRules?: Record<string, boolean>;
+  /** For a model with `anytime`: whether the history can only be explained with one of its moves. */
+  usedAnytime?: boolean;
   comparison?: ComparisonFacts;
 }
 

@@ -1,5 +1,7 @@
 import { type Checker, checkByMethods, type Method, safetyRules } from '../base/checker.js';
 import { checkBankFreshness } from '../engines/bank/freshness.js';
+import { createModelMethod } from '../engines/models/check.js';
+import { checkOwnWritesWithModel } from '../engines/models/prefix-reads.js';
 import { checkStore, isStoreHistory } from '../engines/stores/check.js';
 import { isOpenBank } from '../evidence/calls/open-bank.js';
 import { checkOwnWrites } from './own-writes.js';
@@ -42,5 +44,6 @@ export const readYourWrites: Checker = {
   needs: { pairs: 'a client that reads after it has written' },
   evidence: 'results list the writes that they reflect in `seen`',
   methods: METHODS,
+  modelMethod: createModelMethod(() => readYourWrites, checkOwnWritesWithModel),
   check: checkByMethods(METHODS),
 };

@@ -3,8 +3,16 @@ import { transactionsOf } from '../../src/history/transactions/from-history.js';
 import type { Transactions, UnsupportedTransactions } from '../../src/history/transactions/model.js';
 import { type Checker, checkByMethods, type Findings, type Method, type TimeBudget } from '../base/checker.js';
 import { uncheckedFindings, unsupportedFindings } from '../base/findings.js';
+import { createModelMethod } from '../engines/models/check.js';
+import { type SerialOrderRequest, serializeWithModel } from '../engines/models/serial-order.js';
 import { ANOMALY_DESCRIPTIONS } from '../engines/transactions/anomalies.js';
-import { LEVEL_ALIASES, SELECTABLE_LEVELS, type SelectableLevel } from '../engines/transactions/levels.js';
+import {
+  ISOLATION_LEVELS,
+  LEVEL_ALIASES,
+  READ_UNCOMMITTED,
+  SELECTABLE_LEVELS,
+  type SelectableLevel,
+} from '../engines/transactions/levels.js';
 import { isOpenBank } from '../evidence/calls/open-bank.js';
 import { describeMismatchedReply } from '../evidence/calls/transaction-replies.js';
 import { checkOpenBankIsolation } from './open-bank.js';
@@ -78,6 +86,10 @@ export const serializability: Checker = {
     },
   },
   methods: METHODS,
+  modelMethod: createModelMethod(
+    () => serializability,
+    (problem, options) => serializeWithModel(problem, requestSerialOrder(options)),
+  ),
   check,
 };
 
@@ -89,6 +101,12 @@ function check(history: History, options: Record<string, unknown>, timeLimit?: T
 
 function requestedLevelOf({ level }: Record<string, unknown>): SelectableLevel {
   return LEVEL_ALIASES[String(level ?? 'serializable')] ?? 'serializable';
+}
+
+function requestSerialOrder(options: Record<string, unknown>): SerialOrderRequest {
+  const level = requestedLevelOf(options);
+  const { family, order } = level === READ_UNCOMMITTED ? ISOLATION_LEVELS['read-committed'] : ISOLATION_LEVELS[level];
+  return { keeps: order, weakerLevel: family === 'serializable' ? undefined : level };
 }
 
 function hasTransactions(history: History): boolean {

@@ -10,6 +10,8 @@ import {
   safetyRules,
 } from '../base/checker.js';
 import { createFindings, unsupportedFindings } from '../base/findings.js';
+import { createModelMethod } from '../engines/models/check.js';
+import { checkModelSnapshots } from '../engines/models/prefix-reads.js';
 import { areReadsSnapshots, checkBankReads } from './bank-reads.js';
 import { checkMemberSnapshots } from './members.js';
 import { checkNodeSnapshots } from './nodes.js';
@@ -77,6 +79,7 @@ export const snapshotConsistency: Checker = {
   },
   needs: { snapshots: 'a completed snapshot' },
   methods: METHODS,
+  modelMethod: createModelMethod(() => snapshotConsistency, checkModelSnapshots),
   check: checkByMethods(METHODS, explainMissingSnapshots),
 };
 

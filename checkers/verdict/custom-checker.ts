@@ -1,5 +1,6 @@
 import { parse } from 'node:path';
 import type { History } from '../../src/history/history.js';
+import { formatThrown } from '../../src/support/user-code/format-thrown.js';
 import {
   callUserCode,
   discardUnfinishedPromises,
@@ -205,11 +206,4 @@ function normalizeFindings(
   // A checker that uses `createFindings` has also counted the violations that it did not list.
   const all = Math.max(found.counts.violations, counts.violations ?? 0);
   return { ...found, ...others, counts: { ...counts, violations: all }, warnings: [...warnings, ...found.warnings!] };
-}
-
-/** Formats a thrown value, with its source location if it has one. */
-export function formatThrown(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
-  const location = /\(?((?:file:\/\/)?[^\s()]+:\d+:\d+)\)?$/m.exec(error.stack ?? '')?.[1];
-  return `${error.name}: ${error.message}${location === undefined ? '' : ` (${location.replace('file://', '')})`}`;
 }

@@ -1,17 +1,21 @@
 import type { Checker } from '../../checkers/base/checker.js';
 import { hasHeld } from '../../checkers/base/hazards.js';
 import { isBlocking } from '../../checkers/base/obligation.js';
+import type { CustomModel } from '../../checkers/base/user-model.js';
 import type { Verdict } from '../../checkers/base/verdict.js';
 import { LEVEL_ALIASES, type SelectableLevel } from '../../checkers/engines/transactions/levels.js';
 import { CHECKERS } from '../../checkers/registry.js';
 import { adaptCustomChecker, type CustomChecker } from '../../checkers/verdict/custom-checker.js';
 import { looksLikeRules } from '../../checkers/verdict/rules/parse-rules.js';
 import type { AnyRules } from '../../checkers/verdict/rules/types.js';
-import { type CheckSelection, validateCheckerNames, validateCheckSelection } from '../app/check-selection.js';
+import {
+  adaptCustomModel,
+  type CheckSelection,
+  validateCheckerNames,
+  validateCheckSelection,
+} from '../app/check-selection.js';
 import { buildHistoryReport, runSelectedChecks, selectsChecks } from '../app/history-report.js';
 import { formatStartFlags } from '../app/import-options.js';
-import { adaptCustomModel } from '../app/models/custom-model.js';
-import type { CustomModel } from '../app/models/user-model.js';
 import { VERDICT_OPTIONS } from '../app/options/option-table.js';
 import type { Requirements } from '../app/options/run-request.js';
 import { parseOptions } from '../app/options/run-request.js';

@@ -1,9 +1,9 @@
 /** The public API of the `touchstone` package. Other projects depend on these names. */
 export type { Findings, Rule } from '../../checkers/base/checker.js';
+export type { CustomModel as Model, ModelCall, ModelInput } from '../../checkers/base/user-model.js';
 export type { Verdict, Violation } from '../../checkers/base/verdict.js';
 export type { CustomChecker as Checker } from '../../checkers/verdict/custom-checker.js';
 export type { RuleOperation, Rules } from '../../checkers/verdict/rules/types.js';
-export type { CustomModel as Model, ModelInput } from '../app/models/user-model.js';
 export { bank } from '../banks/bank/system.js';
 export { branchBank } from '../banks/branch-bank/system.js';
 export { mutexLedger } from '../banks/mutex-ledger/system.js';

@@ -1,8 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Checker } from '../../checkers/base/checker.js';
+import { type CustomModel, findModelProblem, MODEL_EXAMPLE } from '../../checkers/base/user-model.js';
 import { LEVEL_ALIASES, SELECTABLE_LEVELS, UNSUPPORTED_LEVELS } from '../../checkers/engines/transactions/levels.js';
 import { invariants } from '../../checkers/more/invariants/checker.js';
 import { CHECKER_ALIASES, CHECKERS, isBuiltInChecker } from '../../checkers/registry.js';
+import { attachModel, bindModel } from '../../checkers/verdict/model-checkers.js';
 import { type CheckerRequest, createCheckerRequest, withInvariantsCheck } from '../../checkers/verdict/run-checkers.js';
 import type { CheckRequest } from '../history/header.js';
 import type { History } from '../history/history.js';
@@ -26,6 +28,14 @@ export interface CheckSelection {
   system?: System;
 }
 
+/** Returns the checker for `customModel`. `label` identifies the model in messages. Throws UsageError if it is no model. */
+export function adaptCustomModel(candidate: unknown, label: string): Checker {
+  const problem = findModelProblem(candidate);
+  if (problem !== undefined)
+    throw new UsageError(`${label} is not a model: ${problem}. A model is an object such as ${MODEL_EXAMPLE}.`);
+  return bindModel('linearizability', { model: candidate as CustomModel, label });
+}
+
 /** The checker that `level` selects. */
 const LEVEL_CHECKER = 'serializability';
 
@@ -39,9 +49,10 @@ export function selectChecks(history: History, selection: CheckSelection = {}): 
   const own = recordedCheckersOf(history.header, selection.system);
   // A history must not be able to replace a built-in checker.
   const isOwn = ({ name, custom }: CheckerRequest) => custom === undefined && own.has(name) && !isBuiltInChecker(name);
-  return selectRequests(history, selection).map((request) =>
+  const requests = selectRequests(history, selection).map((request) =>
     isOwn(request) ? { ...request, custom: own.get(request.name)! } : request,
   );
+  return attachModel(requests, selection.system ?? history.header);
 }
 
 function selectRequests(
@@ -79,6 +90,7 @@ function selectRequests(
   const { checks = [], checkOptions = {}, optionalChecks = [] } = system?.file === undefined ? {} : system.spec;
   const added = checks
     .filter((name) => !header.spec.checks.includes(name) && requests.every((known) => known.name !== name))
+    .filter((name) => system!.isDefaultCheck?.(name, header.config) ?? true)
     .map((name) => ({ name, options: checkOptions[name] ?? {}, named: true, optional: optionalChecks.includes(name) }));
   const updated = requests.map((request) => {
     const before = header.spec.checkOptions?.[request.name] ?? {};

@@ -1,10 +1,10 @@
 import { realpathSync } from 'node:fs';
-import { formatThrown } from '../../checkers/verdict/custom-checker.js';
 import { EXIT } from '../app/exit-code.js';
 import { escapeTerminal } from '../report/escape.js';
 import { observeActivities } from '../support/activity.js';
 import { OLDEST_NODE_RELEASE } from '../support/package-root.js';
 import { listenForSigterm } from '../support/processes/sigterm.js';
+import { formatThrown } from '../support/user-code/format-thrown.js';
 import { runningUserCheck } from '../support/user-code/user-code-guards.js';
 import { translateExitCode } from './command-table.js';
 import { type CliConsole, showActivity, wantsProgress } from './console.js';

@@ -14,6 +14,8 @@ export interface Call {
   /** The event indexes of the invoke and the completion. `end` is -1 if the outcome is `info`. */
   invoke: number;
   end: number;
+  /** True if the client never got the reply. `end` is then the event at which the node sent it. */
+  isReplyLost?: true;
 }
 
 /** The `input` of a call on a multi-register is a list of these. A value of null means absent. */

@@ -159,6 +159,8 @@ export interface SystemSpec {
   tolerates: FaultModel;
   /** The names of the checkers that run by default. */
   checks: string[];
+  /** For a system file with `model`: the checks that use it, unless their option `model` names a built-in one. */
+  modelChecks?: string[];
   /** For a system file: those that it marks as optional. */
   optionalChecks?: string[];
   /** The default options of checkers, by checker. A scenario's options override them one by one. */

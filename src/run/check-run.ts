@@ -3,6 +3,7 @@ import { decide, type Obligation } from '../../checkers/base/obligation.js';
 import type { Verdict } from '../../checkers/base/verdict.js';
 import { rowsOfKind } from '../../checkers/evidence/events/event-index.js';
 import { measureExercise } from '../../checkers/evidence/exercise/exercise.js';
+import { attachModel } from '../../checkers/verdict/model-checkers.js';
 import { concludeRun } from '../../checkers/verdict/obligations/conclude.js';
 import {
   type CheckerRequest,
@@ -73,7 +74,7 @@ function checkOperations(
       .filter((one) => !scenario.checks.some(({ name }) => name === one))
       .map((one) => createCheckerRequest(one)),
   ];
-  const requests = withInvariantsCheck(listed, history);
+  const requests = attachModel(withInvariantsCheck(listed, history), scenario.definition);
   const checks = runCheckers(history, requests, onProgress, budget);
   return { checks, ...decideVerdict({ history, requests, checks, scenario, stopped }, overrides) };
 }

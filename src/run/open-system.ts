@@ -88,6 +88,11 @@ export function hasRules(system: System): boolean {
   return [...ownCheckersOf(system).values()].some(({ acceptsFinalReads }) => acceptsFinalReads !== undefined);
 }
 
+/** Whether the user's rules or model see the operations. Nothing else is then known about their arguments and results. */
+export function hasOwnOracle(system: System): boolean {
+  return hasRules(system) || system.model !== undefined;
+}
+
 /** A scenario without functions, which can be sent to a worker. */
 export type PortableScenario = Omit<Scenario, 'definition'> & { definition: string };
 

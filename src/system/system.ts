@@ -1,3 +1,4 @@
+import type { LoadedModel } from '../../checkers/base/user-model.js';
 import type { CustomChecker } from '../../checkers/verdict/custom-checker.js';
 import type { Group, Header, SystemSpec } from '../history/header.js';
 import type { Requirement } from '../history/requirement.js';
@@ -38,7 +39,9 @@ export interface System<Config = Record<string, unknown>> {
   node?: { command: string[]; transport?: 'nats' | 'stdio'; inheritEnv?: string[] };
   /** The system's own checkers. Scenarios name them like built-in ones. */
   checkers?: readonly CustomChecker[];
-  /** @internal The absolute paths of the files that define `checkers`. */
+  /** @internal What the `model` of its file names. */
+  model?: LoadedModel;
+  /** @internal The absolute paths of the files that define `checkers` and `model`. */
   checkerFiles?: readonly string[];
   /** The absolute path of the file that defines the system. Other processes load the system from it. */
   file?: string;

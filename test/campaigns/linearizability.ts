@@ -1,9 +1,9 @@
+import type { CustomModel } from '../../checkers/base/user-model.js';
 import type { TimedOp } from '../../checkers/engines/order/model.js';
 import { linearizability } from '../../checkers/more/linearizability/checker.js';
 import { runChecker } from '../../checkers/verdict/run-checker.js';
 import { importOperations } from '../../src/api/histories.js';
-import { adaptCustomModel } from '../../src/app/models/custom-model.js';
-import type { CustomModel } from '../../src/app/models/user-model.js';
+import { adaptCustomModel } from '../../src/app/check-selection.js';
 import { findLinearizationFlaw } from '../../src/features/logs/verify/linearization/verify.js';
 import { createSeedTally, type SeedTally } from '../../src/features/search/explore/tally.js';
 import type { LinearizationCertificate } from '../../src/history/certificate.js';

@@ -35,6 +35,7 @@ export const LAYERS: readonly string[] = [
   'checkers/engines/sums',
   'checkers/engines/paxos',
   'checkers/engines/order',
+  'checkers/engines/models',
   'checkers/engines/registers',
   'checkers/engines/queues',
   'checkers/engines/transactions',

@@ -25,16 +25,17 @@ type Witnesses = readonly (readonly number[])[];
 
 /**
  * Searches the partitions, and reports those that have a violation or stay undecided. Returns their witnesses if every
- * partition has one. A time limit replaces the default limit on work.
+ * partition has one. A time limit replaces the limit on `steps`.
  */
 export function checkPartitions(
   partitions: Iterable<SearchPartition>,
   findings: FindingsBuilder,
   timeLimit?: TimeBudget,
+  steps = DEFAULT_SEARCH_LIMITS.steps,
 ): Witnesses | undefined {
   const limits =
     timeLimit === undefined
-      ? DEFAULT_SEARCH_LIMITS
+      ? { ...DEFAULT_SEARCH_LIMITS, steps }
       : { ...DEFAULT_SEARCH_LIMITS, steps: Number.POSITIVE_INFINITY, isTimeUp: timeLimit.isOver };
   const effort = { steps: 0 };
   const skipped: string[] = [];

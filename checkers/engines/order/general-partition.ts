@@ -1,7 +1,7 @@
 import type { History } from '../../../src/history/history.js';
 import { pluralize } from '../../../src/support/text/pluralize.js';
 import { type Diagnosis, type Explanation, failingStep, step } from '../../base/findings.js';
-import { BudgetExhaustedError } from '../../base/search-budget.js';
+import { unlessOutOfBudget } from '../../base/search-budget.js';
 import type { ViolationStep } from '../../base/verdict.js';
 import { nodeAt } from '../../evidence/events/incarnations.js';
 import { minimizeCounterexample } from './minimize.js';
@@ -17,16 +17,16 @@ export function withGeneralSearch<State, Op>(
   history: History,
   partition: ObjectPartition<State, Op>,
 ): SearchPartition<State, Op> {
-  const { subject, model, tasks, format } = partition;
-  return { subject, model, tasks, format, search: () => searchAndExplain(history, partition) };
+  const { subject, model, tasks, format, formatState } = partition;
+  return { subject, model, tasks, format, formatState, search: () => searchAndExplain(history, partition) };
 }
 
 function* searchAndExplain<State, Op>(history: History, partition: ObjectPartition<State, Op>): PartitionSearch {
   const { model, tasks } = partition;
   const result = yield* searchAnyModel(model, tasks);
   if ('order' in result) return { is: 'linearizable', order: result.order };
-  const why = partition.findDoubt?.(result);
-  if (why !== undefined) return { is: 'undecided', reason: 'broken-checker', why };
+  const doubt = partition.findDoubt?.(result);
+  if (doubt !== undefined) return { is: 'undecided', ...doubt };
   return { is: 'violation', explain: () => explainFailure(history, partition, result) };
 }
 
@@ -35,7 +35,7 @@ function explainFailure<State, Op>(
   { model, tasks, explain, format, findSources }: ObjectPartition<State, Op>,
   failure: LinearizationFailure<State, Op>,
 ): Diagnosis {
-  const minimal = minimizeInTime(model, tasks, failure)
+  const minimal = (unlessOutOfBudget(() => minimizeCounterexample(model, tasks, failure)) ?? [])
     .filter((task) => task.operation !== failure.task.operation)
     .slice(-MAX_RELATED_OPERATIONS);
   // The counterexample fails from every state, so it need not contain the source of a state that the summary names.
@@ -45,16 +45,6 @@ function explainFailure<State, Op>(
   const [summary, ...own] = explain(failure);
   const isNew = ({ events }: ViolationStep) => !own.some((one) => one.events[0] === events[0]);
   return [summary, ...[...own, ...related.filter(isNew)].sort((a, b) => a.events.at(-1)! - b.events.at(-1)!)];
-}
-
-/** A slow model may run out of time, which must not cost the violation. */
-function minimizeInTime<State, Op>(...problem: Parameters<typeof minimizeCounterexample<State, Op>>): TimedOp<Op>[] {
-  try {
-    return minimizeCounterexample(...problem);
-  } catch (error) {
-    if (error instanceof BudgetExhaustedError) return [];
-    throw error;
-  }
 }
 
 const MAX_STATES_SHOWN = 4;

@@ -1,5 +1,6 @@
 import type { DataDigest } from '../../../src/support/data/data-digest.js';
 import type { Diagnosis } from '../../base/findings.js';
+import type { UncheckedRule } from '../../base/verdict.js';
 
 /**
  * The sequential specification of an object. Its functions must be pure and must not modify a state. Two states are
@@ -39,12 +40,17 @@ export interface ObjectPartition<State, Op> {
   tasks: TimedOp<Op>[];
   explain(stuck: LinearizationFailure<State, Op>): Diagnosis;
   /** Returns why the failure may be the model's fault, if there is a reason. The partition then stays undecided. */
-  findDoubt?(failure: LinearizationFailure<State, Op>): string | undefined;
+  findDoubt?(failure: LinearizationFailure<State, Op>): SearchDoubt | undefined;
+  /** Without it, the details of a violation have no linearizable prefix. */
+  formatState?(state: State): string;
   /** Formats an operation as a predicate, such as "reads 3". */
   format(task: TimedOp<Op>): string;
   /** Returns operations that produce the states that `explain` names, unless one in `listed` does. */
   findSources?(failure: LinearizationFailure<State, Op>, listed: readonly TimedOp<Op>[]): TimedOp<Op>[];
 }
+
+/** Why a search that found no order does not accuse the system. */
+export type SearchDoubt = Pick<UncheckedRule, 'reason' | 'why' | 'code'>;
 
 /** The first operation that cannot be linearized, and the possible states of the object when it completed. */
 export interface LinearizationFailure<State, Op> {

@@ -1,10 +1,12 @@
 import type { History } from '../../../src/history/history.js';
 import { truncateMessage } from '../../base/findings.js';
+import { unlessOutOfBudget } from '../../base/search-budget.js';
 import type { OrderDetails, OrderedOperation } from '../../base/violation-details.js';
 import { nodeAt } from '../../evidence/events/incarnations.js';
 import type { TimedOp } from './model.js';
 import { type PartitionSearch, runSearchWithin, type SearchPartition } from './partition.js';
 import { searchAnyModel } from './search/search.js';
+import { distinctStates } from './witness.js';
 
 type Task = TimedOp<unknown>;
 
@@ -33,7 +35,7 @@ export function describeOrder(
   const events = new Set(witness);
   const cited = tasks.filter(({ invoke }) => events.has(invoke));
   if (cited.length === 0) return undefined;
-  const prefix = findLongestPrefix(partition, cited, effort);
+  const prefix = unlessOutOfBudget(() => findLongestPrefix(partition, cited, effort));
   // The first operation of a long proof is usually the source of the value in question.
   const listed = new Set([cited[0], ...cited.slice(1 - MAX_LISTED.witness * (prefix === undefined ? 2 : 1))]);
   if (prefix !== undefined) {
@@ -91,7 +93,7 @@ function findLongestPrefix(
   let states = model.initialStates;
   for (const index of result.order) {
     const next = states.flatMap((state) => model.step(state, before[index].op));
-    states = next.length === 1 ? next : [...new Map(next.map((state) => [JSON.stringify(state), state])).values()];
+    states = distinctStates(next);
     if (states.length === 0 || states.length > MAX_SEARCHED_OPERATIONS) return undefined;
     steps.set(before[index], { position: steps.size + 1, states });
   }

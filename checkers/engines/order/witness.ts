@@ -28,6 +28,10 @@ export function findWitnessError<State, Op>(
   return missing < 0 ? undefined : `operation ${missing} completed but is missing`;
 }
 
-function distinctStates<State>(states: readonly State[]): State[] {
-  return [...new Map(states.map((state) => [JSON.stringify(state), state])).values()];
+export function distinctStates<State>(states: readonly State[]): State[] {
+  if (states.length < 2) return [...states];
+  // JSON has no Maps and Sets, which a user's model may have.
+  const listEntries = (_: string, part: unknown) =>
+    typeof part === 'object' && Symbol.iterator in Object(part) ? [...(part as Iterable<unknown>)] : part;
+  return [...new Map(states.map((state) => [JSON.stringify(state, listEntries), state])).values()];
 }

@@ -4,6 +4,8 @@ import { traitsOf } from '../../../src/history/traits.js';
 import { type Checker, checkByMethods, type Findings, type Method, safetyRules } from '../../base/checker.js';
 import { unsupportedFindings } from '../../base/findings.js';
 import { checkOpenBankOrder } from '../../engines/bank/linearization/check.js';
+import { createModelMethod } from '../../engines/models/check.js';
+import { linearizeWithModel } from '../../engines/models/linearize.js';
 import { isOpenBank } from '../../evidence/calls/open-bank.js';
 import { checkBankOperations } from './bank.js';
 import { checkMultiRegister } from './multi-register.js';
@@ -71,6 +73,7 @@ export const linearizability: Checker = {
     properties: { model: { description: 'the kind of object under test', enum: Object.keys(OBJECT_MODELS) } },
   },
   methods: METHODS,
+  modelMethod: createModelMethod(() => linearizability, linearizeWithModel),
   check: checkByMethods(METHODS, explainWrongModel),
 };
 

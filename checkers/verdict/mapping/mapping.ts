@@ -40,6 +40,7 @@ export function checkWithMapping(
   if (!isAboutMeaning || findings.violations.length === 0) return findings;
   const mistake = findFileMistake({ checker, history, findings, check });
   if (mistake !== undefined) return blameSystemFile(checker, mistake);
+  if (checker.usesModel) return findings;
   // A broken node can look just like these mistakes, so the violations stand.
   const request = { name: checker.name, options };
   const hint = isOpenBank(header) ? findExchangedResults(history) : findLostValues(request, history, findings);
@@ -79,7 +80,7 @@ function checkWithKnownFields(
 ): Findings {
   const { header } = history;
   const known = operationsReadBy({ name: checker.name, options });
-  if (known.size === 0 || !traitsOf(header.spec).hasOwnOperations) return check(history);
+  if (known.size === 0 || checker.usesModel || !traitsOf(header.spec).hasOwnOperations) return check(history);
 
   const findings = check(history);
   const hasFailed = findings.violations.length > 0;

@@ -32,7 +32,8 @@ export function checkWithKnownUpdates(checker: Checker, history: History, check:
   const { spec, accounts } = history.header;
   const explainsReads = CHECKS_OF_BALANCES.includes(checker.name) || isSessionCheck(spec, checker.name);
   const readsBalances = explainsReads && Object.keys(accounts).length > 0;
-  if (!readsBalances || spec.definedAt === undefined || traitsOf(spec).prescribesProtocol) return check();
+  if (!readsBalances || checker.usesModel || spec.definedAt === undefined || traitsOf(spec).prescribesProtocol)
+    return check();
   const { ofClients, ofGiven, hasKnownUpdate } = unknownUpdatesOf(history);
   const leaveUndecided = (row: number) => blameSystemFile(checker, describeUpdate(history, row));
   const isLedger = isOpenBank(history.header) && spec.transit === undefined;

@@ -39,7 +39,7 @@ export function isCheckedRefusal(facts: RunFacts, operation: number): boolean {
 }
 
 function examines(history: History, { request, by }: CheckResult, operations: number[]): boolean {
-  if (by?.isCustom) return examinesRefusals(withOwnFields(history), by, operations, request.options);
+  if (by?.isCustom || by?.usesModel) return examinesRefusals(withOwnFields(history), by, operations, request.options);
   const { args, result } = clientOperationsOf(history);
   const name = meaningOf(history.header.spec, String(args(operations[0]).do));
   const isBankCheck =

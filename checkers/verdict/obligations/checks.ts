@@ -58,7 +58,7 @@ function requireVerdict(facts: RunFacts, check: CheckResult): Obligation {
   const { history, author } = facts;
   const { checker, verdict, reason, request, coverage } = check;
   // Nothing else covers the property of a system's own checker, so only a lack of work excuses it.
-  const isNamed = request.named || (request.custom !== undefined && reason !== 'vacuous');
+  const isNamed = request.named || (request.custom !== undefined && !request.custom.usesModel && reason !== 'vacuous');
   const isListed = isListedBySystemFile(history, checker);
   const obligation = obligate(
     isNamed ? 'named-check' : 'check',

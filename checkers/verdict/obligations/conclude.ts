@@ -29,6 +29,7 @@ import { listErrorObligations } from './errors.js';
 import { listEvidenceObligations } from './evidence.js';
 import { listFaultObligations, noteSupervisedExits } from './faults.js';
 import { noteIdleTraffic } from './idle-traffic.js';
+import { listModelObligations } from './models.js';
 import { listOperationObligations } from './operations.js';
 import { listPropertyObligations } from './properties.js';
 import { listRecoveryObligations } from './recovery.js';
@@ -105,6 +106,7 @@ function listWorkloadObligations(facts: RunFacts): Obligation[] {
     ...noteLeaderlessClusters(history),
     ...noteIdleTraffic(history),
     ...listErrorObligations(facts),
+    ...listModelObligations(facts),
     ...listReplyObligations(facts),
     ...requireSingleResults(facts),
     ...listPropertyObligations(facts),

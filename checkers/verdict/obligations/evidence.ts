@@ -37,7 +37,7 @@ import { findMisspelledInvariants } from '../../evidence/replicas/invariant-even
 import { formatReported } from '../../evidence/replicas/reported-values.js';
 import { warnSilentReplicas } from '../../more/invariants/convergence.js';
 import { findMalformedMemberEvent, warnUnusedMemberEvents } from '../member-evidence.js';
-import { operationSourceOf, type RunFacts, systemSourceOf } from './run-facts.js';
+import { type CheckResult, operationSourceOf, type RunFacts, systemSourceOf } from './run-facts.js';
 
 /** A check must read what the system has returned and reported. That is required if it shows a problem. */
 export function listEvidenceObligations(facts: RunFacts): Obligation[] {
@@ -134,7 +134,10 @@ function requireReadResults({ history, checks, isSelection }: RunFacts): Obligat
   const { uninterpreted, disagreements } = finalDisagreementsOf(history);
   if (uninterpreted === 0) return [];
   const obligation = obligate('final-reads', 'a check reads the final reads', systemSourceOf(history, 'finalRead'));
-  const own = checks.flatMap(({ by }) => (by?.isCustom ? by : []));
+  // The weaker levels of a model allow a replica to be behind, so they cannot accept that final reads differ.
+  const isOwn = ({ by, checker }: CheckResult) =>
+    by?.isCustom || (by?.usesModel && (checker === 'linearizability' || disagreements.length === 0));
+  const own = checks.filter(isOwn).map(({ by }) => by!);
   const isQuiet = isSelection || checks.some(({ verdict }) => verdict !== 'pass');
   if (disagreements.length === 0) {
     // Running a checker again would be too costly for a note.

@@ -1,3 +1,5 @@
+import type { ArgsOf, ResultOf, Untyped, UntypedApi } from '../../base/api-types.js';
+
 /**
  * Rules about a system's operations, as plain functions that throw an assertion error. See docs/reference/system-checks.md.
  *
@@ -56,22 +58,3 @@ export interface OperationOf<Type, Args, Outcome, Result> {
   /** Milliseconds since the start of the run, or Infinity if the operation never completed. */
   readonly end: number;
 }
-
-// biome-ignore lint/suspicious/noExplicitAny: rules must compile without a description of the operations.
-type Untyped = any;
-type UntypedApi = Record<string, { args: Record<string, Untyped>; result: Untyped }>;
-type NoFields = Record<never, never>;
-
-type ArgsOf<Entry> = Entry extends (...parameters: infer Parameters) => unknown
-  ? Required<Parameters> extends [...unknown[], infer Last extends object]
-    ? Last
-    : NoFields
-  : Entry extends { args: infer Args }
-    ? Args
-    : NoFields;
-
-type ResultOf<Entry> = Entry extends (...parameters: never) => infer Result
-  ? Exclude<Awaited<Result>, { error: string | number }>
-  : Entry extends { result: infer Result }
-    ? Result
-    : NoFields;

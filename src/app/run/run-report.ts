@@ -28,8 +28,9 @@ export function buildRunReport(
 ): Report {
   const { scenario, verdict, broken, silent, history, log } = result;
   const { definition } = scenario;
-  // `show` runs a system's own checkers only if it is given the file.
-  const needsFile = definition.file !== undefined && (definition.checkers ?? []).length > 0;
+  // `show` runs a system's own checkers and its model only if it is given the file.
+  const needsFile =
+    definition.file !== undefined && ((definition.checkers ?? []).length > 0 || definition.model !== undefined);
   const statistics = result.log && reportedStatisticsOf(result.log);
   let report: Report = {
     scenario: scenario.name,

@@ -1,9 +1,13 @@
 import type { Command } from 'commander';
 import type { TimeBudget } from '../../../checkers/base/checker.js';
-import { type CheckSelection, isJepsenBankLog, validateCheckSelection } from '../../app/check-selection.js';
+import {
+  adaptCustomModel,
+  type CheckSelection,
+  isJepsenBankLog,
+  validateCheckSelection,
+} from '../../app/check-selection.js';
 import { importUserModule, isModulePath, loadCheckers } from '../../app/checker-files.js';
 import { formatStartFlags, importOptionsOf, validateLogSettings } from '../../app/import-options.js';
-import { adaptCustomModel } from '../../app/models/custom-model.js';
 import { parseIntegerFlag } from '../../app/options/numbers.js';
 import { VERDICT_OPTIONS } from '../../app/options/option-table.js';
 import { parseOptions } from '../../app/options/run-request.js';

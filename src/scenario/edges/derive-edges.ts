@@ -23,6 +23,7 @@ import {
 } from './basis.js';
 import { injectToleratedFaults } from './faults.js';
 import { listTestedOperations, rejectInvalidRequests } from './invalid-requests.js';
+import { useOneClient } from './one-client.js';
 import { interruptRecovery } from './restarts.js';
 import { retryLate } from './retries.js';
 import { contendForKeys, loseReplies, repeatRequests, runLong, useOtherSize } from './unusual-loads.js';
@@ -49,6 +50,7 @@ export interface EdgeScenario {
 const DEFAULT_SETUPS: readonly EdgeSetup[] = [{ nodes: 3 }, { nodes: 4 }, { nodes: 11 }];
 
 const VARIATIONS: readonly ((basis: EdgeBasis) => Edge[])[] = [
+  useOneClient,
   runLong,
   contendForKeys,
   loseReplies,

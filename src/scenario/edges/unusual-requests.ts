@@ -127,8 +127,10 @@ export function useOddIds(basis: EdgeBasis): Edge[] {
   const { contacts, updates, reads } = basis;
   const ledger = findLedger(basis);
   const script = createScript(basis, 100 * contacts.length);
+  // A model that keeps its data in plain objects would be wrong about such a key itself.
+  const odd = ODD_IDS.filter((id) => basis.system.model === undefined || !(id in Object.prototype));
   // The same ID at another node would be a retry.
-  const ids = contacts.flatMap((at, i) => ODD_IDS.map((id) => ({ at, id: i === 0 ? id : `${i}${id}` })));
+  const ids = contacts.flatMap((at, i) => odd.map((id) => ({ at, id: i === 0 ? id : `${i}${id}` })));
   const withTx = updates.find((name) => listTxArguments(basis, name).length > 0);
   const listOdd = (name: string) => [
     ...listOpaqueArguments(basis, name),

@@ -3,6 +3,7 @@
 import { RECORDED_OBJECT_OPERATIONS } from '../../../checkers/evidence/workloads/recorded-objects.js';
 import { areReadsSnapshots } from '../../../checkers/snapshot-consistency/bank-reads.js';
 import { hasStoreSnapshots } from '../../../checkers/snapshot-consistency/store-reads.js';
+import { isModelCheck } from '../../../checkers/verdict/model-checkers.js';
 import type { SystemSpec } from '../../history/header.js';
 import { declaresMeaning, meaningOf, VOCABULARY, vocabularyEntryOf } from '../../history/meaning.js';
 import { traitsOf } from '../../history/traits.js';
@@ -112,8 +113,9 @@ export function findUnmetRequirement(
   { model, level }: Record<string, unknown>,
   { spec, operations }: Pick<System, 'spec' | 'operations'>,
 ): string | undefined {
+  if (isModelCheck(spec, { name: checker, options: { model } })) return undefined;
   if (checker === 'linearizability' && model === undefined)
-    return 'a model, as in {linearizability: {model: register}}';
+    return 'a model, as in {linearizability: {model: register}}, or your own under "model"';
   if (checker === 'linearizability' && (model === 'register' || model === 'map') && declaresMeaning(spec, 'begin'))
     return 'the model multi-register, because the store has transactions';
   const listed = checker === 'linearizability' ? listWaysOfModel(model) : WAYS_BY_CHECK[checker];

@@ -4,6 +4,7 @@ import { type Checker, CheckerError } from '../../../checkers/base/checker.js';
 import { BASIC_CHECKS, CHECKERS, isBuiltInChecker, OPERATION_CHECKS } from '../../../checkers/registry.js';
 import { adaptCustomChecker, type CustomChecker, convertRules } from '../../../checkers/verdict/custom-checker.js';
 import { SECTION_READERS } from '../../../checkers/verdict/mapping/mapping.js';
+import { isModelCheck } from '../../../checkers/verdict/model-checkers.js';
 import type { PromiseSpec, SystemSpec } from '../../history/header.js';
 import { isSessionCheck } from '../../history/meaning.js';
 import { findIntendedField, MEMBER_MESSAGE_KINDS } from '../../history/member-messages.js';
@@ -16,6 +17,7 @@ import type { SystemDocument } from './definition.js';
 import { describeSubjectEvidence } from './delivery.js';
 import { isInlineChecker } from './functions.js';
 import { ledgerDefaultsOf } from './ledger.js';
+import { modelDefaultsOf } from './model.js';
 import { CHECKER_PATH_PATTERN } from './schema.js';
 import { requireKnownName } from './sections.js';
 import type { SystemFileSource } from './source.js';
@@ -36,10 +38,10 @@ export function compileChecks(
   listed: string[];
 } {
   const { checks = ['default'] } = document;
-  const ledger = ledgerDefaultsOf(document);
-  const system = { spec: { ...spec, ...ledger }, operations };
+  const defaults = modelDefaultsOf(document, { spec, operations }) ?? ledgerDefaultsOf(document);
+  const system = { spec: { ...spec, ...defaults }, operations };
   const listed = new Map<string, ListedChecker>();
-  const checkOptions = { ...(base?.spec ?? ledger)?.checkOptions };
+  const checkOptions = { ...(base?.spec ?? defaults)?.checkOptions };
   const checkers: CustomChecker[] = [];
   const checkerFiles: string[] = [];
   const definedAt = { ...system.spec.definedAt };
@@ -77,7 +79,7 @@ export function compileChecks(
     return CHECKERS[name];
   }
 
-  const inherited = checks.includes('default') ? ((base?.spec ?? ledger)?.checks ?? []) : [];
+  const inherited = checks.includes('default') ? ((base?.spec ?? defaults)?.checks ?? []) : [];
   for (const [section, readers] of Object.entries(SECTION_READERS)) {
     if (!(section in document) || readers.some((name) => listed.has(name))) continue;
     const reader =
@@ -87,6 +89,8 @@ export function compileChecks(
     definedAt[`checks.${reader}`] ??= source.locate([section]);
     if (!inherited.includes(reader)) listed.set(reader, CHECKERS[reader]!);
   }
+  for (const name of inherited.filter((one) => system.spec.modelChecks?.includes(one)))
+    definedAt[`checks.${name}`] ??= source.locate(['model']);
   const names = [...new Set([...inherited, ...listed.keys(), ...BASIC_CHECKS])];
   const { evidence = {} } = system.spec;
   const implied = listImpliedChecks(document, system.spec).filter(
@@ -98,8 +102,8 @@ export function compileChecks(
     name === 'snapshot-consistency' && !listed.has(name) && begin !== undefined
       ? [begin]
       : Object.keys(system.operations);
-  const ofLedger = ledger === undefined ? [] : inherited.filter((name) => !listed.has(name));
-  const promises = [...listed.values(), ...[...implied, ...ofLedger].map((name) => CHECKERS[name]!)]
+  const ofDefaults = defaults === undefined ? [] : inherited.filter((name) => !listed.has(name));
+  const promises = [...listed.values(), ...[...implied, ...ofDefaults].map((name) => CHECKERS[name]!)]
     .filter(({ name }) => !BASIC_CHECKS.includes(name) && (!base?.spec.checks.includes(name) || name in evidence))
     .map((checker) =>
       promiseOf(
@@ -111,7 +115,7 @@ export function compileChecks(
       ),
     );
   return {
-    ...ledger,
+    ...defaults,
     checks: document.servers === undefined ? names : withMoneyFirst(names),
     checkOptions,
     ...(optionalChecks.length > 0 && { optionalChecks }),
@@ -160,6 +164,8 @@ function promiseOf(checker: ListedChecker, operations: string[], evidence: strin
 
 /** Completes the sentence "This could be checked if". */
 function describeEvidence({ name, needs, evidence }: ListedChecker, spec: SystemSpec): string {
+  if (isModelCheck(spec, { name, options: {} }))
+    return 'the run has operations whose results depend on the state of the model';
   if (readsOnlyOperations(name, spec))
     return 'the run has the operations and fields that this check expects (see docs/own-system.md)';
   if (evidence !== undefined) return evidence;

@@ -15,6 +15,7 @@ import { validateFieldSchema } from './field-schemas.js';
 import { compileFinalRead, compileSetup } from './harness-requests.js';
 import { compileBalancesRead } from './ledger.js';
 import { applyMeanings, renameRequiredFields } from './meanings.js';
+import { loadModel } from './model.js';
 import { compileOperations } from './operations.js';
 import { validateFieldRenames, validateRenames } from './renames.js';
 import type { CompiledFields, SystemSection } from './section.js';
@@ -46,7 +47,10 @@ export function compileSystem(
   validateFieldRenames(source, document, spec);
   renameRequiredFields(document, spec);
   const { checkers, checkerFiles, listed, ...checks } = compileChecks(source, document, { spec, operations }, base);
-  validateRenames(source, definitions, { ...checks, hasOwnCheckers: checkers.length > 0 });
+  validateRenames(source, definitions, {
+    ...checks,
+    hasOwnCheckers: checkers.length > 0 || document.model !== undefined,
+  });
 
   declareReadOnly(spec, operations, definitions, checks.checks);
   for (const [name, meaning] of Object.entries(meanings?.operations ?? {}))
@@ -55,6 +59,8 @@ export function compileSystem(
   for (const name of document.session === undefined ? [] : operationNames)
     operations[name] = withSessionField(spec, name, operations[name]!, document.session!);
 
+  const model = loadModel(source, document, definitions, { ...spec, ...checks });
+  for (const name of model === undefined ? [] : operationNames) operations[name] = { ...operations[name]!, takesArgumentsOfUpdates: true };
   const defaultMix = compileDefaultMix(source, definitions, base);
   const folder = dirname(source.file);
   const scenarios = document.scenarios && resolve(folder, document.scenarios);
@@ -89,7 +95,8 @@ export function compileSystem(
     operations,
     defaultMix,
     checkers,
-    checkerFiles,
+    checkerFiles: model === undefined ? checkerFiles : [...checkerFiles, model.file],
+    ...(model && { model }),
     ...(base?.isDefaultCheck && {
       isDefaultCheck: (name, config) => listed.includes(name) || base.isDefaultCheck!(name, config),
     }),
@@ -202,7 +209,7 @@ function compileSpec(
   const paths = [
     ...sections.map(([name]) => [name as string]),
     ...Object.keys(document.operations ?? {}).map((name) => ['operations', name]),
-    ...['setup', 'finalRead', ...located, 'session'].flatMap((key) =>
+    ...['setup', 'finalRead', 'model', ...located, 'session'].flatMap((key) =>
       Object(document)[key] === undefined ? [] : [[key]],
     ),
   ];

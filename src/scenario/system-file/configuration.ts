@@ -4,6 +4,7 @@ import { type GrammarSchema, recordSchema } from '../schema/definitions.js';
 import { suggestionField } from '../validate/unknown-name.js';
 import type { SystemDocument } from './definition.js';
 import { describesLedger, selectChecksByLevel } from './ledger.js';
+import { selectModelChecksByLevel } from './model.js';
 import type { SystemFileSource } from './source.js';
 
 type Fields = Record<string, unknown>;
@@ -37,7 +38,8 @@ export function compileConfiguration(
   const isInherited = (key: string) => Object.hasOwn(inherited, key);
   const pick = (config: Fields, inheritedKeys: boolean) =>
     Object.fromEntries(Object.entries(config).filter(([key]) => isInherited(key) === inheritedKeys));
-  const known = isLedger ? LEDGER_SETTINGS : inherited;
+  const hasModel = document.model !== undefined;
+  const known = isLedger ? LEDGER_SETTINGS : hasModel ? { consistency: LEDGER_SETTINGS.consistency } : inherited;
   for (const [key, value] of Object.entries(defaults))
     if (Object.hasOwn(known, key)) source.validate(known[key]!, value, ['config', key]);
   if (accounts !== undefined && base !== undefined && !isInherited('balances'))
@@ -61,6 +63,7 @@ export function compileConfiguration(
     accounts?.perNode === undefined ? accounts : Object.fromEntries(nodes.map((node) => [node, accounts.perNode]));
   return {
     ...(isLedger && { isDefaultCheck: selectChecksByLevel(document) }),
+    ...(hasModel && { isDefaultCheck: selectModelChecksByLevel(document) }),
     configSchema: recordSchema(
       { ...(accounts && { balances: balancesSchema(allowsDecimals) }), ...Object.fromEntries(own), ...known },
       [],

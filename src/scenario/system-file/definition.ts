@@ -1,3 +1,4 @@
+import type { CustomModel } from '../../../checkers/base/user-model.js';
 import type { CustomChecker } from '../../../checkers/verdict/custom-checker.js';
 import type { AnyRules } from '../../../checkers/verdict/rules/types.js';
 import type { ErrorRow } from '../../history/error-table.js';
@@ -49,6 +50,8 @@ export interface SystemDocument extends Pick<SystemSpec, (typeof SPEC_SECTIONS)[
   events?: string[] | Record<string, MessageDefinition | null>;
   tolerates?: Partial<FaultModel>;
   limits?: System['limits'];
+  /** The path of a model, or in a JavaScript file the model itself. */
+  model?: string | CustomModel;
   checks?: (string | Record<string, Fields> | CustomChecker | AnyRules)[];
   scenarios?: string;
   specification?: string;

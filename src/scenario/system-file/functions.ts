@@ -19,6 +19,7 @@ export function withoutFunctions(source: SystemFileSource): Record<string, unkno
     const joined = path.join('/');
     if (GENERATOR_PATH.test(joined) || (typeof value === 'function' && FUNCTION_PATHS.test(joined))) return undefined;
     if (path.length === 2 && path[0] === 'checks' && isPlainMap(value) && isInlineChecker(value)) return 'default';
+    if (joined === 'model' && isPlainMap(value) && typeof value.init === 'function') return undefined;
     if (['function', 'symbol'].includes(typeof value))
       return source.report({ path, message: `a ${typeof value} is not allowed here`, expected: 'a JSON value' });
     if (typeof value !== 'object' || value === null) return value;

@@ -25,8 +25,15 @@ function findOperation(document: SystemDocument, meaning: string): string | unde
   return Object.keys(document.operations ?? {}).find((name) => meaningIn(document, name) === meaning);
 }
 
+export function hasMeaningForEveryUpdate({ operations = {} }: SystemDocument): boolean {
+  return Object.values(operations).every((one) => one?.means !== undefined || (one?.readOnly ?? one?.template?.isRead));
+}
+
 function asksForMoneyChecks(document: SystemDocument): boolean {
   const { checks, operations = {}, delivery } = document;
+  // Only its model knows what such a system's other updates do to the balances.
+  if (document.model !== undefined && !hasMeaningForEveryUpdate(document))
+    return listsCheck(document, 'money-conservation');
   if (checks === undefined || Object.values(operations).some((one) => isMoneyOperation(one?.means))) return true;
   // With `delivery`, causal order is about messages.
   return BALANCE_READERS.some((name) => listsCheck(document, name) && !(name === 'causal-order' && delivery));
@@ -71,7 +78,7 @@ export function ledgerDefaultsOf(
   };
 }
 
-function listsCheck({ checks = [] }: SystemDocument, name: string): boolean {
+export function listsCheck({ checks = [] }: SystemDocument, name: string): boolean {
   return checks.some((entry) => entry === name || (typeof entry === 'object' && Object.hasOwn(entry, name)));
 }
 

@@ -309,6 +309,12 @@ export function systemFileSchema(registries: Registries, generator: GrammarSchem
     },
     tolerates: TOLERATES_SCHEMA,
     limits: SYSTEM_LIMITS_SCHEMA,
+    model: {
+      ...text(
+        'The JavaScript or TypeScript file that says what each operation does and returns, relative to this file. Without `checks`, the system must be linearizable with respect to it.',
+      ),
+      examples: ['./model.ts'],
+    },
     checks: checksSchema(registries),
     scenarios: {
       ...text('The folder of the scenarios that `conform` runs, relative to this file.'),

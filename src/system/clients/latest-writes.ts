@@ -23,10 +23,10 @@ export function listReadsOfUpdate(
   }
   const account = args.account ?? (meaningOf(name) === 'transfer' ? args.to : undefined);
   return reads.flatMap((read) => {
-    const { feature, constants = {}, arguments: schema } = operations[read];
+    const { feature, constants = {}, arguments: schema, takesArgumentsOfUpdates } = operations[read];
     if (feature !== undefined || meaningOf(read) === 'snapshot') return [];
     const { properties = {} } = Object(schema);
-    const subjects = Object.entries({ key: args.key, account }).filter(
+    const subjects = Object.entries({ ...(takesArgumentsOfUpdates && args), key: args.key, account }).filter(
       ([field, value]) => value !== undefined && field in properties && !(field in constants),
     );
     return { name: read, arguments: Object.fromEntries(subjects) };

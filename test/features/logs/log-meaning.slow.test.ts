@@ -1,10 +1,10 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import type { CustomModel } from '../../../checkers/base/user-model.js';
 import type { Verdict } from '../../../checkers/base/verdict.js';
 import { runChecker } from '../../../checkers/verdict/run-checker.js';
-import { adaptCustomModel } from '../../../src/app/models/custom-model.js';
-import type { CustomModel } from '../../../src/app/models/user-model.js';
+import { adaptCustomModel } from '../../../src/app/check-selection.js';
 import { readJepsen } from '../../../src/features/logs/formats/jepsen/read.js';
 import { minimalHeader } from '../../../src/history/io/hand-written.js';
 import { createLogSource } from '../../../src/history/logs/source.js';

@@ -18,8 +18,10 @@ const isMain = (name: string) => existsSync(join(FOLDER, name));
 
 function formatMethodRows(name: string): string[] {
   const link = `[${name}](${isMain(name) ? '' : 'more/'}${name}/checker.ts)`;
-  const { methods = [] } = CHECKERS[name];
-  return methods.map(({ evidence }, index) => `| ${index === 0 ? link : ''} | ${index + 1} | ${evidence} |\n`);
+  const { methods = [], modelMethod = [] } = CHECKERS[name];
+  return [methods, modelMethod]
+    .flat()
+    .map(({ evidence }, index) => `| ${index === 0 ? link : ''} | ${index + 1} | ${evidence} |\n`);
 }
 
 test('the table of methods is up to date', () => {

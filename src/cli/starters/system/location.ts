@@ -78,7 +78,9 @@ function listCodeFiles(file: string, document: Record<string, unknown>): string[
   const checks = ((document.checks ?? []) as unknown[]).flatMap((one) =>
     typeof one === 'string' ? one : Object.keys(one as object),
   );
-  const checkers = checks.filter((name) => new RegExp(CHECKER_PATH_PATTERN).test(name)).map(beside);
+  const checkers = [...checks, String(document.model)]
+    .filter((name) => new RegExp(CHECKER_PATH_PATTERN).test(name))
+    .map(beside);
   const realFolder = realpathSync(dirname(file));
   return [...(/\.ya?ml$/i.test(file) ? [] : [file]), ...checkers]
     .flatMap((main) => [...findSources(main, undefined, programs).values()])

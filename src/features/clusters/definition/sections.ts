@@ -103,10 +103,12 @@ function expandMembers(
 }
 
 /** A service has requests over HTTP or NATS, has a store, or has no checks of its own. */
-function isService({ members, operations = {}, checks }: ClusterDocument): boolean {
+function isService({ members, operations = {}, checks, model }: ClusterDocument): boolean {
   const hasRequests = Object.values(operations).some((one) => one?.template !== undefined);
   return (
-    hasRequests || listMemberGroups(members!).some(({ group }) => group.state !== undefined) || checks === undefined
+    hasRequests ||
+    listMemberGroups(members!).some(({ group }) => group.state !== undefined) ||
+    (checks ?? model) === undefined
   );
 }
 

@@ -1,7 +1,7 @@
 import { errorTableOf, isNumericKey } from '../../../history/error-table.js';
 import { WHOLE_RESULT } from '../../../history/event.js';
 import { isUpdate } from '../../../history/updates.js';
-import { hasRules } from '../../../run/open-system.js';
+import { hasOwnOracle } from '../../../run/open-system.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { ADAPTER_SHARE_OF_TIMEOUT } from '../adapter/api/adapter-protocol.js';
 import type { MemberNeeds } from '../outside/outside-system.js';
@@ -11,8 +11,8 @@ export function findAdapterNeeds(
   scenario: Scenario,
 ): Pick<MemberNeeds, 'ownCodes' | 'readOnly' | 'requestTimeoutMs' | 'replyFields' | 'requestConventions'> {
   const { limits, definition } = scenario;
-  // Rules get a result as it was returned, but other checkers need named fields.
-  const whole = hasRules(definition) ? [WHOLE_RESULT] : [];
+  // Rules and models get a result as it was returned, but other checkers need named fields.
+  const whole = hasOwnOracle(definition) ? [WHOLE_RESULT] : [];
   return {
     ownCodes: Object.keys(definition.operations).flatMap((name) =>
       Object.keys(errorTableOf(definition.spec, name)).filter(isNumericKey).map(Number),

@@ -26,6 +26,7 @@ import { createLongestOutage, drawNodeIncident } from './node-incidents.js';
 import type { RunShape } from './run-shape.js';
 import { generateSlowLinks } from './slow-links.js';
 import { originalSeedOf, reduceScenario } from './smaller-runs.js';
+import { generateTinyRun } from './tiny-runs.js';
 
 interface RunPlan {
   seeds: Partial<Record<RunShape['subject'], (run: RunBasis) => boolean>>;
@@ -37,6 +38,11 @@ const MAX_STORM_NODES = 10;
 
 /** A seed gets the first plan that selects it and suits the system. */
 const RUN_PLANS: readonly RunPlan[] = [
+  {
+    // A few operations, for a system with a model.
+    seeds: { nodes: ({ seed }) => seed % 2 === 1, realMembers: isTinyRunDue, simulatedMembers: isTinyRunDue },
+    generate: generateTinyRun,
+  },
   // Each type of message in turn is lost or held for long. The plan selects its own seeds.
   { seeds: { nodes: () => true }, generate: generateMessageOutage },
   {
@@ -120,6 +126,10 @@ const isSlow = ({ profile }: RunBasis) => profile.shape.minLimitsMs !== undefine
 /** The interval doubles for a cluster with a leader, because failovers leave far more to try in storms. */
 function isDue(run: RunBasis, { seed, every }: { seed: number; every: number }): boolean {
   return (run.seed - seed) % (run.isLeaderCluster ? 2 * every : every) === 0;
+}
+
+function isTinyRunDue({ seed }: RunBasis): boolean {
+  return seed % 4 === 3;
 }
 
 function areSlowLinksDue(run: RunBasis): boolean {

@@ -2,7 +2,7 @@ import { selectsFinding } from '../../../../checkers/base/finding-id.js';
 import type { Violation } from '../../../../checkers/base/verdict.js';
 import type { History } from '../../../history/history.js';
 import { parseHistory } from '../../../history/io/read.js';
-import { hasRules } from '../../../run/open-system.js';
+import { hasOwnOracle } from '../../../run/open-system.js';
 import { hasUserPrograms } from '../../../run/user-programs.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { isPeer } from '../../../scenario/scenario.js';
@@ -196,7 +196,7 @@ export function createCandidateTester(
   }
 
   return {
-    keepsArguments: hasRules(base.system),
+    keepsArguments: hasOwnOracle(base.system),
     isValid: (candidate) => tryParse(candidate) !== undefined,
     // A pass begins with the candidate that the previous one has just run.
     fails: async (candidate, upcoming) =>

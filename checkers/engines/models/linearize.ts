@@ -1,0 +1,85 @@
+import { truncateText } from '../../../src/support/text/format-text.js';
+import type { Findings } from '../../base/checker.js';
+import type { Explanation } from '../../base/findings.js';
+import { checkPartitions } from '../order/check.js';
+import { explainWithStates, withGeneralSearch } from '../order/general-partition.js';
+import { requireObservation } from '../order/observations.js';
+import type { SearchPartition } from '../order/partition.js';
+import { auditModel, type ModelFailure } from './audit-model.js';
+import { type ModelProblem, type ModelTask, shareOfVariant, withoutLostReads } from './check.js';
+import {
+  contrastWithModel,
+  describeCircumstances,
+  formatModelCall,
+  listLikelySources,
+  stepOfModelCall,
+} from './explain-model.js';
+import type { NumberedModel } from './guard-model.js';
+import { formatModelValue } from './model-caller.js';
+import { dependsOnModelState, watchRejections } from './model-observations.js';
+
+/** Checks that a history is linearizable, each key by itself. */
+export function linearizeWithModel(problem: ModelProblem): Findings {
+  const { calls, guarded, tasks, isImported, timeLimit } = problem;
+  const { variants } = guarded;
+  const tasksByKey = Map.groupBy(tasks, ({ operation }) => guarded.partitionOf(calls[operation]));
+  const counts = { operations: tasks.filter(({ end }) => end !== undefined).length, objects: tasksByKey.size };
+  const watcher = isImported && guarded.predict === undefined ? watchRejections(problem) : undefined;
+
+  function search(variant: number): Findings {
+    const isLast = variant === variants.length - 1;
+    const model = watcher?.watch(variants[variant]) ?? variants[variant];
+    const partitions = [...tasksByKey].map(([key, own]) => toPartition(problem, model, key, own, isLast));
+    const findings = problem.createFindings();
+    const steps = problem.steps * shareOfVariant(problem, variant);
+    problem.allowWork(steps);
+    checkPartitions(partitions, findings, isLast ? timeLimit : undefined, steps);
+    const found = findings.done(counts);
+    if (found.unjudged!.length > 0) return isLast ? found : search(variant + 1);
+    return problem.noteAnytime(found, variant > 0);
+  }
+
+  const found = search(0);
+  if (found.violations.length > 0 || found.unjudged!.length > 0) return found;
+  problem.allowWork(Infinity);
+  const hasObservation = watcher?.hasRejected() ?? tasks.some((task) => dependsOnModelState(problem, task));
+  return requireObservation(found, hasObservation, "operation whose result depends on the model's state");
+}
+
+const MAX_KEY_LENGTH = 100;
+const NEEDS_MORE_MOVES = { reason: 'budget', why: 'further moves of anytime() may explain it' } as const;
+
+function toPartition(
+  problem: ModelProblem,
+  model: NumberedModel,
+  key: string,
+  tasks: readonly ModelTask[],
+  canRefute: boolean,
+): SearchPartition<unknown, number> {
+  const { history, calls, guarded, isImported } = problem;
+  const subject = key === '' ? 'the state' : `the state of ${truncateText(key, MAX_KEY_LENGTH, '...')}`;
+  const format = ({ operation }: ModelTask) => formatModelCall(calls[operation]);
+
+  function explain({ task, states }: ModelFailure): Explanation {
+    if (isImported && guarded.predict === undefined)
+      return explainWithStates(
+        history,
+        task,
+        format(task),
+        subject,
+        states.map((state) => formatModelValue(state)),
+      );
+    return [
+      `${contrastWithModel(problem, task, states)} ${describeCircumstances(problem, task)}`.trim(),
+      stepOfModelCall(calls[task.operation], 'which is not possible at any point during the call'),
+    ];
+  }
+
+  return withGeneralSearch(history, {
+    ...{ subject, model, format, explain, formatState: (state) => formatModelValue(state) },
+    tasks: withoutLostReads(problem, tasks),
+    findDoubt: (failure) => (canRefute ? auditModel(problem, tasks, failure) : NEEDS_MORE_MOVES),
+    findSources: ({ task }, listed) =>
+      listLikelySources(problem, tasks, task).filter(({ invoke }) => listed.every((one) => one.invoke !== invoke)),
+  });
+}

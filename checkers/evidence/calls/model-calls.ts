@@ -1,0 +1,78 @@
+import type { Call } from '../../../src/history/call-log.js';
+import { findErrorRow } from '../../../src/history/error-table.js';
+import { HTTP_STATUS } from '../../../src/history/event.js';
+import type { History } from '../../../src/history/history.js';
+import { inCheckWords } from '../../../src/history/meaning-view.js';
+import { RAW_OPERATION } from '../../../src/history/raw-requests.js';
+import { unwrapResult } from '../../../src/history/references.js';
+import { createSupersededReadTest } from '../../../src/history/superseded-reads.js';
+import { isUpdateIn } from '../../../src/history/updates.js';
+import { clientOperationsOf, ENDED_FAIL, ENDED_INFO, ENDED_OK } from './operations.js';
+import { clientRepliesOf, isDefiniteErrorReply, type ObservedReply } from './replies.js';
+
+type Ending = Pick<Call, 'outcome' | 'output' | 'end' | 'isReplyLost'>;
+
+const UNKNOWN: Ending = { outcome: 'info', output: undefined, end: -1 };
+
+/**
+ * Returns the operations of a run as a model sees them, in the user's own words and in the order of invocation.
+ *
+ * A reply that its client never got still shows what the node did, and by when. That is used for `plainOperations`, whose result is
+ * just their reply. Without it, a model could not know the ID that a node has chosen, and each such operation would double the search.
+ */
+export function readModelCalls(history: History, plainOperations: readonly string[]): Call[] {
+  const { count, invoke, end, ending, client, args, result, isHarness } = clientOperationsOf(history);
+  const { spec } = history.header;
+  const isSuperseded = createSupersededReadTest(history);
+  // A row of `results` may say that a reply leaves the outcome open.
+  const stated = spec.meanings === undefined ? ending : clientOperationsOf(inCheckWords(history)).ending;
+  let replies: Map<number, ObservedReply[]> | undefined;
+
+  function readEnding(operation: number, name: string): Ending {
+    if (ending[operation] === ENDED_FAIL) return { outcome: 'fail', output: undefined, end: end[operation] };
+    if (ending[operation] === ENDED_OK)
+      return stated[operation] === ENDED_INFO
+        ? UNKNOWN
+        : { outcome: 'ok', output: unwrapResult(result(operation)), end: end[operation] };
+    if (!plainOperations.includes(name)) return UNKNOWN;
+    replies ??= Map.groupBy(clientRepliesOf(history), (reply) => reply.operation);
+    const [reply, ...others] = replies.get(operation) ?? [];
+    const wasReceived = reply?.delivered >= 0 && !reply.isExtra;
+    return reply?.requests === 1 && others.length === 0 && !wasReceived ? readLostReply(history, name, reply) : UNKNOWN;
+  }
+
+  const calls: Call[] = [];
+  for (let operation = 0; operation < count; operation++) {
+    const request = args(operation);
+    const { do: f, at: _at, intended: _intended, ...input } = request;
+    if (f === RAW_OPERATION) continue;
+    // The final reads are repeated while a replica is behind.
+    if (isHarness(operation) && isSuperseded(invoke[operation]) && !isUpdateIn(spec, request)) continue;
+    const { outcome, output, end: endRow, isReplyLost } = readEnding(operation, String(f));
+    const call: Call = {
+      process: client(operation),
+      f: String(f),
+      input,
+      output,
+      outcome,
+      invoke: invoke[operation],
+      end: endRow,
+    };
+    if (input.key !== undefined) call.key = input.key;
+    if (isReplyLost) call.isReplyLost = true;
+    calls.push(call);
+  }
+  return calls;
+}
+
+function readLostReply(history: History, name: string, reply: ObservedReply): Ending {
+  const body = history.body(reply.row);
+  const row = findErrorRow(history.header.spec, name, body);
+  const completed = { outcome: 'ok', end: reply.row, isReplyLost: true } as const;
+  if (typeof row === 'object') return { ...completed, output: row };
+  if (row === 'refused' || (row === undefined && isDefiniteErrorReply(history, reply)))
+    return { outcome: 'fail', output: undefined, end: reply.row };
+  const { type, msg_id: _id, in_reply_to: _request, [HTTP_STATUS]: _status, ...fields } = body;
+  const isResult = row === undefined && history.header.spec.messages[String(type)]?.answers !== undefined;
+  return isResult && type !== 'error' ? { ...completed, output: unwrapResult(fields) } : UNKNOWN;
+}
