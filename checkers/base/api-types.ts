@@ -4,8 +4,8 @@
  */
 
 // biome-ignore lint/suspicious/noExplicitAny: rules and models must compile without a description of the operations.
-export type Untyped = any;
-export type UntypedApi = Record<string, { args: Record<string, Untyped>; result: Untyped }>;
+export type AnyValue = any;
+export type UntypedApi = Record<string, { args: Record<string, AnyValue>; result: AnyValue }>;
 type NoFields = Record<never, never>;
 
 export type ArgsOf<Entry> = Entry extends (...parameters: infer Parameters) => unknown

@@ -1,4 +1,4 @@
-import type { ArgsOf, ResultOf, Untyped, UntypedApi } from './api-types.js';
+import type { AnyValue, ArgsOf, ResultOf, UntypedApi } from './api-types.js';
 
 /**
  * A user's sequential specification of a system: what it would do if it handled one request at a time. A state is plain data:
@@ -14,11 +14,11 @@ import type { ArgsOf, ResultOf, Untyped, UntypedApi } from './api-types.js';
  *   },
  * } satisfies Model<{ count: number }, { increment: { args: { by: number }; result: { count: number } } }>;
  */
-export type CustomModel<State = Untyped, Api = UntypedApi> = OperationsModel<State, Api> | StepModel<State>;
+export type CustomModel<State = AnyValue, Api = UntypedApi> = OperationsModel<State, Api> | StepModel<State>;
 
 interface CommonModel<State> {
   /** `config` is what the nodes get. It is empty for another tool's log. */
-  init(config: Record<string, Untyped>): State;
+  init(config: Record<string, AnyValue>): State;
   /** Returns new states to which the system may move by itself before `call`, each by one change. It must not modify `state`. */
   anytime?(state: State, call: ModelCall): Iterable<State>;
   /** Returns the key of the object that the operation acts on. Each key has a state of its own, which starts at `init()`. */
@@ -27,7 +27,7 @@ interface CommonModel<State> {
   isRead?(input: ModelInput): boolean;
 }
 
-export interface OperationsModel<State = Untyped, Api = UntypedApi> extends CommonModel<State> {
+export interface OperationsModel<State = AnyValue, Api = UntypedApi> extends CommonModel<State> {
   /**
    * Each function may change `state`, and returns the fields that the reply must have. `reply` is the observed one, for values
    * that the system chooses. It is undefined if none came.
@@ -44,7 +44,7 @@ export interface OperationsModel<State = Untyped, Api = UntypedApi> extends Comm
   step?: undefined;
 }
 
-export interface StepModel<State = Untyped> extends CommonModel<State> {
+export interface StepModel<State = AnyValue> extends CommonModel<State> {
   /**
    * Returns whether the operation can return `output` in this state, and the next state. It must not modify its arguments.
    * `output` is undefined if the operation timed out, and any result must then be allowed.

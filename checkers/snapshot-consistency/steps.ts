@@ -1,4 +1,4 @@
-import type { Conditions } from '../../src/history/header.js';
+import type { Conditions } from '../../src/history/fault-classes.js';
 import type { History } from '../../src/history/history.js';
 import type { Findings } from '../base/checker.js';
 import { createFindings, type FindingsBuilder } from '../base/findings.js';

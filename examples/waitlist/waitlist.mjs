@@ -15,7 +15,8 @@ const reject = ({ src, body }, code, text) => send(src, { type: 'error', in_repl
 const hasSeatFor = (guest) => list.admitted.includes(guest) || list.admitted.length < config.seats;
 
 function join(guest) {
-  if (![...list.admitted, ...list.waiting].includes(guest)) (hasSeatFor(guest) ? list.admitted : list.waiting).push(guest);
+  if (![...list.admitted, ...list.waiting].includes(guest))
+    (hasSeatFor(guest) ? list.admitted : list.waiting).push(guest);
   return { admitted: list.admitted.includes(guest) };
 }
 
@@ -46,7 +47,8 @@ function serve(request) {
   if (self === PRIMARY || (type === 'list' && config.reads === 'local')) return reply(request, perform(request.body));
   if (type === 'join' && config.bug === 'seat-checked-locally')
     return send(PRIMARY, { type: 'forward', request, guess: { admitted: hasSeatFor(guest) } });
-  if (type !== 'list' && config.bug === 'reply-before-copy') return send(PRIMARY, { type: 'forward', request, isDirect: true });
+  if (type !== 'list' && config.bug === 'reply-before-copy')
+    return send(PRIMARY, { type: 'forward', request, isDirect: true });
   send(PRIMARY, { type: 'forward', request });
 }
 

@@ -1,4 +1,4 @@
-import type { Conditions, FaultModel } from './header.js';
+import type { Conditions, FaultModel } from './fault-classes.js';
 
 /** The columns of the table in fault-kinds.ts. */
 

@@ -1,5 +1,5 @@
+import type { Conditions } from './fault-classes.js';
 import type { FaultHost, FaultKind, FaultKindRow, FaultTarget, SearchedSystem } from './fault-kind-row.js';
-import type { Conditions } from './header.js';
 
 /** One row for each kind of fault. Checkers, reports, the search and the reference manual read their facts from here. */
 

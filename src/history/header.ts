@@ -1,4 +1,5 @@
 import type { AtomicCommitSpec, ConsensusSpec } from './consensus-spec.js';
+import type { Conditions, FaultModel } from './fault-classes.js';
 import type { Meanings } from './meaning-spec.js';
 import type { PrintedDamage } from './printed-damage.js';
 import type { SnapshotSpec } from './snapshot-spec.js';
@@ -104,24 +105,6 @@ export interface CheckRequest {
   named: boolean;
   /** If true, the run may pass although this check is undecided. */
   optional?: boolean;
-}
-
-/** A set of fault classes: those that a scenario injects, or those that a system tolerates. */
-export interface Conditions {
-  loss: boolean;
-  duplication: boolean;
-  reordering: boolean;
-  crashes: boolean;
-}
-
-/** The faults that a system is designed for. */
-export interface FaultModel extends Conditions {
-  /** Whether clocks may be wrong. The default is false. */
-  skew?: boolean;
-  /** Whether a crash may lose unsynced writes. The default is true. */
-  powerLoss?: boolean;
-  /** Whether a member may restart with an empty folder. With `alone`, the others must be healthy until then. The default is false. */
-  wipe?: boolean | 'alone';
 }
 
 /**

@@ -1,5 +1,5 @@
+import type { Conditions, FaultModel } from '../history/fault-classes.js';
 import { conditionsOfFault } from '../history/fault-kinds.js';
-import type { Conditions, FaultModel } from '../history/header.js';
 import type { Scenario } from './scenario.js';
 
 /** Returns the faults that the system must tolerate in this scenario. */

@@ -1,5 +1,6 @@
 import type { ServiceCondition } from '../history/event.js';
-import type { CheckRequest, FaultModel } from '../history/header.js';
+import type { FaultModel } from '../history/fault-classes.js';
+import type { CheckRequest } from '../history/header.js';
 import type { DurationDistribution } from '../hosts/node-api/duration.js';
 import type { Body } from '../hosts/node-api/message.js';
 import type { Transport } from '../hosts/node-api/transport.js';

@@ -1,11 +1,10 @@
-import { isPromise } from 'node:util/types';
 import type { Call } from '../../../src/history/call-log.js';
 import { maskQuotedData } from '../../../src/history/output-masking.js';
 import { type DataDigest, digestData } from '../../../src/support/data/data-digest.js';
 import { fingerprintOf } from '../../../src/support/data/fingerprint.js';
 import { truncateText } from '../../../src/support/text/format-text.js';
 import { formatThrown } from '../../../src/support/user-code/format-thrown.js';
-import { callUserCode, EndlessCallError } from '../../../src/support/user-code/user-code-guards.js';
+import { callUserCode, discardIfPromise, EndlessCallError } from '../../../src/support/user-code/user-code-guards.js';
 import type { ModelCall, ModelInput } from '../../base/user-model.js';
 
 /** Thrown when a user's model breaks its contract. The message starts with the name of the function. */
@@ -59,11 +58,8 @@ export function createModelCaller() {
       const problem = error instanceof EndlessCallError ? error.message : `threw ${formatThrown(error)}${hint}`;
       throw disproved ?? new BrokenModelError(`${describe()} ${problem}`);
     }
-    if (typeof result === 'object' && !Array.isArray(result) && isPromise(result)) {
-      // A rejection would otherwise be reported as a second error.
-      result.catch(() => {});
+    if (discardIfPromise(result))
       throw new BrokenModelError(`${describe()} returned a promise. The functions of a model must not be async`);
-    }
     if (disproved !== undefined) throw disproved;
     return result;
   }

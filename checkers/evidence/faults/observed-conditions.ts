@@ -1,5 +1,5 @@
+import type { Conditions } from '../../../src/history/fault-classes.js';
 import { conditionsOfFault, findFaultKind, isFaultGenerator } from '../../../src/history/fault-kinds.js';
-import type { Conditions } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { addIfAbsent } from '../../../src/support/collections.js';

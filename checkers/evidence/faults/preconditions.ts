@@ -1,5 +1,6 @@
+import type { Conditions } from '../../../src/history/fault-classes.js';
 import { holdersOf } from '../../../src/history/groups.js';
-import type { Conditions, Header } from '../../../src/history/header.js';
+import type { Header } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { readPendingWork } from '../../../src/history/pending-work.js';
 import { joinWithAnd } from '../../../src/support/text/format-text.js';

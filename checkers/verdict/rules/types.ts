@@ -1,4 +1,4 @@
-import type { ArgsOf, ResultOf, Untyped, UntypedApi } from '../../base/api-types.js';
+import type { AnyValue, ArgsOf, ResultOf, UntypedApi } from '../../base/api-types.js';
 
 /**
  * Rules about a system's operations, as plain functions that throw an assertion error. See docs/reference/system-checks.md.
@@ -38,7 +38,7 @@ export type AnyRules = Partial<Record<keyof Rules, Record<string, (...parameters
 export type RuleOperation<Api = UntypedApi> = {
   [Type in keyof Api & string]:
     | OperationOf<Type, ArgsOf<Api[Type]>, 'ok', ResultOf<Api[Type]>>
-    | OperationOf<Type, ArgsOf<Api[Type]>, 'fail' | 'info', string extends Type ? Untyped : undefined>;
+    | OperationOf<Type, ArgsOf<Api[Type]>, 'fail' | 'info', string extends Type ? AnyValue : undefined>;
 }[keyof Api & string];
 
 export interface OperationOf<Type, Args, Outcome, Result> {

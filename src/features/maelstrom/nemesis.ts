@@ -1,5 +1,5 @@
+import type { Conditions } from '../../history/fault-classes.js';
 import { conditionsOfFault, FAULT_KINDS } from '../../history/fault-kinds.js';
-import type { Conditions } from '../../history/header.js';
 import { parseDuration } from '../../hosts/node-api/duration.js';
 import { integerIn } from '../../hosts/node-api/random.js';
 import { type Fault, FaultError, type FaultTargets, type UnsupportedHosts } from '../../system/faults/fault.js';

@@ -103,7 +103,15 @@ export function compileChecks(
       ? [begin]
       : Object.keys(system.operations);
   // A check of the model counts as listed, and only at the levels that have it.
-  const ofDefaults = defaults === undefined ? [] : inherited.filter((name) => !listed.has(name) && !isModelCheck(system.spec, {name, options: {}}) && (name !== 'replica-agreement' || document.model === undefined));
+  const ofDefaults =
+    defaults === undefined
+      ? []
+      : inherited.filter(
+          (name) =>
+            !listed.has(name) &&
+            !isModelCheck(system.spec, { name, options: {} }) &&
+            (name !== 'replica-agreement' || document.model === undefined),
+        );
   const promises = [...listed.values(), ...[...implied, ...ofDefaults].map((name) => CHECKERS[name]!)]
     .filter(({ name }) => !BASIC_CHECKS.includes(name) && (!base?.spec.checks.includes(name) || name in evidence))
     .map((checker) =>

@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { performance } from 'node:perf_hooks';
 import { inspect } from 'node:util';
+import { isPromise } from 'node:util/types';
 import { promiseHooks } from 'node:v8';
 import { createContext, Script } from 'node:vm';
 import { withFatalSigterm } from '../processes/sigterm.js';
@@ -115,6 +116,13 @@ export function discardUnfinishedPromises(): boolean {
   for (const promise of [...promises]) promise.catch(() => {});
   promises.length = 0;
   return isUnfinished;
+}
+
+/** Returns whether a result is a promise. Its rejection is then ignored, because that would be reported as a second error. */
+export function discardIfPromise(result: unknown): boolean {
+  if (typeof result !== 'object' || Array.isArray(result) || !isPromise(result)) return false;
+  result.catch(() => {});
+  return true;
 }
 
 /** Whether `runUserCheck` threw this error because of Ctrl-C. */

@@ -1,5 +1,5 @@
+import type { Conditions } from '../../history/fault-classes.js';
 import { conditionsOfFault } from '../../history/fault-kinds.js';
-import type { Conditions } from '../../history/header.js';
 import {
   DISTRIBUTION_SCHEMA,
   type DurationDistribution,

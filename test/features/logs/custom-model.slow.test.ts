@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { check, type Model, type ModelInput, type Operation } from '../../../src/api/exports.js';
 import { minimalHeader } from '../../../src/history/io/hand-written.js';
-import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { generateObjectLog } from '../../generators/linearizability/object-logs.js';
 import { plainWallet } from '../../generators/linearizability/plain-objects.js';
 import { runCli } from '../../support/cli/run-cli.js';
@@ -136,13 +135,6 @@ describe('a refutation that may be the fault of the model', () => {
   });
 });
 
-test('a Touchstone history needs a built-in model', async () => {
-  const model = writeFile('any.mjs', 'export default {init: () => 0, step: () => [true, 0]}');
-  const history = join(PACKAGE_ROOT, 'checkers/more/linearizability/testdata/pass-while-paying.jsonl');
-  const { out } = await runCli(['check', history, '--model', model]);
-  expect(out.replace(/\s+/g, ' ')).toMatch(/not a Touchstone history.*--model register/);
-});
-
 test('--model loads a file', async () => {
   const log = writeFile(
     'log.edn',
@@ -153,7 +145,10 @@ test('--model loads a file', async () => {
   expect((await codeWith('zero.mjs', `export default {init: () => 0, ${step}}`)).code).toBe(0);
   expect((await codeWith('one.cjs', `module.exports = {init: () => 1, ${step}}`)).code).toBe(1);
   const invalid = await codeWith('none.mjs', 'export const init = () => 0;');
-  expect(invalid).toMatchObject({ code: 2, err: expect.stringContaining('is not a model: step must be a function') });
+  expect(invalid).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('is not a model: it has neither operations nor step'),
+  });
 });
 
 test('never loads a model that a history names', async () => {

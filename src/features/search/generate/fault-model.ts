@@ -1,6 +1,6 @@
+import type { FaultModel } from '../../../history/fault-classes.js';
 import type { SearchedSystem } from '../../../history/fault-kind-row.js';
 import { FAULT_KINDS, type FaultKind, listFaultKinds, listGeneratedKinds } from '../../../history/fault-kinds.js';
-import type { FaultModel } from '../../../history/header.js';
 import { traitsOf } from '../../../history/traits.js';
 import { ALL_NODES, BUSIEST, parseAllBut } from '../../../system/faults/dynamic-targets.js';
 import type { SearchSetup, System } from '../../../system/system.js';
