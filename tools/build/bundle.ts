@@ -4,6 +4,9 @@ import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { BUNDLE_ENTRIES, isPresent } from './entry-points.js';
 import type { BuiltFile } from './update-dist.js';
 
+/** The time and memory that esbuild needs grow with the square of the number of entry points. */
+const MODULES_PER_BUILD = 200;
+
 export async function runEsbuild(options: BuildOptions): Promise<BuiltFile[]> {
   const { outputFiles } = await build({
     absWorkingDir: PACKAGE_ROOT,
@@ -22,10 +25,15 @@ export async function runEsbuild(options: BuildOptions): Promise<BuiltFile[]> {
 }
 
 /** Compiles each module by itself, for the benchmarks, campaigns and tools. The package has none of these files. */
-export function compileModules(): Promise<BuiltFile[]> {
+export async function compileModules(): Promise<BuiltFile[]> {
   const ignore = ['**/*.test.ts', '**/{node_modules,testdata}/**', ...BUNDLE_ENTRIES];
   const entryPoints = globSync('{src,checkers,bench,test,tools}/**/*.ts', { cwd: PACKAGE_ROOT, ignore });
-  return runEsbuild({ entryPoints, bundle: false });
+  const files: BuiltFile[] = [];
+  for (let first = 0; first < entryPoints.length; first += MODULES_PER_BUILD)
+    files.push(
+      ...(await runEsbuild({ entryPoints: entryPoints.slice(first, first + MODULES_PER_BUILD), bundle: false })),
+    );
+  return files;
 }
 
 /** Bundles the Node.js and WASI links. Each entry is one file, because the Node.js link recognizes its own stack frames by their URL. */

@@ -4,6 +4,8 @@ import { buildSync } from 'esbuild';
 
 const SOURCE_FOLDERS = ['src', 'links', 'checkers', 'bench', 'test', 'tools'];
 const TESTS = join('dist', 'tests');
+/** The time and memory that esbuild needs grow with the square of the number of entry points. */
+const FILES_PER_BUILD = 200;
 
 /**
  * Compiles changed source files one by one into dist/tests, where Jest finds the tests. They then run directly in
@@ -14,17 +16,18 @@ export function compileTests(root: string): void {
   const timeOf = (file: string) => statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0;
   const sources = SOURCE_FOLDERS.flatMap((folder) => filesIn(root, folder)).filter((file) => file.endsWith('.ts'));
   const entryPoints = sources.filter((file) => timeOf(compiled(file)) <= timeOf(join(root, file)));
-  buildSync({
-    absWorkingDir: root,
-    entryPoints,
-    outdir: TESTS,
-    outbase: '.',
-    format: 'esm',
-    platform: 'node',
-    target: 'node26',
-    sourcemap: 'inline',
-    sourcesContent: false,
-  });
+  for (let first = 0; first < entryPoints.length; first += FILES_PER_BUILD)
+    buildSync({
+      absWorkingDir: root,
+      entryPoints: entryPoints.slice(first, first + FILES_PER_BUILD),
+      outdir: TESTS,
+      outbase: '.',
+      format: 'esm',
+      platform: 'node',
+      target: 'node26',
+      sourcemap: 'inline',
+      sourcesContent: false,
+    });
   const kept = new Set(sources.map(compiled));
   for (const file of filesIn(root, TESTS).map((file) => join(root, file))) if (!kept.has(file)) rmSync(file);
 }
