@@ -17,7 +17,7 @@ interface BrokerCase {
 }
 
 const CASES: Record<string, BrokerCase> = {
-  'paxos-bank with three nodes': { system: 'paxos-bank', nodes: 3, seconds: 4 },
+  'paxos-bank with three nodes': { system: 'paxos-bank', nodes: 3, seconds: 2 },
   'paxos-bank': { system: 'paxos-bank', nodes: 9, seconds: 60 },
   'shard-bank': { system: 'shard-bank', nodes: 9, seconds: 60 },
   'paxos-bank with migration on nats-server': { system: 'paxos-bank', nodes: 9, seconds: 60, migrates: true },

@@ -8,8 +8,11 @@ export interface Campaign {
   seeds: number;
   /** Returns how many seeds one case gets, given the number for the campaign. By default every case gets them all. */
   seedsFor?(name: string, seeds: number): number;
-  /** What runs among the tests, from seed 1. It must be cheap, and need only the programs of `.ci/install`. */
-  shortCase: { name: string; seeds: number };
+  /**
+   * What runs among the tests, from seed 1. It must be cheap, and need only the programs of `.ci/install`. If no case is cheap,
+   * this names the test file that does the same on a small input.
+   */
+  shortCase: { name: string; seeds: number } | { test: string };
   /** The number of worker processes unless `--jobs` is given. By default there is one per core. */
   defaultJobs?: number;
   /** Returns the names of the cases. */

@@ -25,7 +25,7 @@ const TIME_LIMIT_MS = 600_000;
 export const exampleMutantsCampaign: Campaign = {
   description: "conform's scenarios notice small changes to the JavaScript example nodes",
   seeds: 25,
-  shortCase: { name: 'snapshot-bank', seeds: 1 },
+  shortCase: { test: 'test/contracts/snapshot-bank/requirements.slow.test.ts' },
   cases: () => Object.keys(BANK_SYSTEMS),
   // A survivor of a sharded bank costs ten times as much as that of another.
   seedsFor: (bank, seeds) => (BANK_SYSTEMS[bank].groups === undefined ? seeds : Math.ceil(seeds / 4)),

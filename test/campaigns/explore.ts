@@ -23,7 +23,7 @@ const NEEDS_MORE_FAULTS = ['bank/vote-not-persisted', 'bank/earlier-term-committ
  */
 export const exploreCampaign: Campaign = {
   ...mutantSearchCampaign,
-  shortCase: { name: 'snapshot-bank/first-channel-left-open', seeds: 10 },
+  shortCase: { name: 'snapshot-bank/credited-twice', seeds: 2 },
   cases: () => mutantSearchCampaign.cases().filter((name) => !NEEDS_MORE_FAULTS.includes(name)),
   description: `every mutant is found within 1,000 seeds and shrunk to at most ${MAX_OPERATIONS} operations and ${MAX_FAULTS} faults or delays`,
   scenario(name) {

@@ -31,25 +31,21 @@ const UNRELATED_EDITS = {
   }, 170);`,
 };
 
-/** Most of the cost is in the runs of a fixed node, which try every nearby schedule. This case has none of them. */
-const ONE_EDIT = { name: 'flush/never-resends after one edit', bug: 'flush/never-resends' };
-
-/** Every other case is named PROTOCOL/BUG. Its search always begins at seed 1. */
+/** A case is named PROTOCOL/BUG. Its search always begins at seed 1. */
 export const keptFailuresCampaign: Campaign = {
   description: 'a kept failure still fails after an unrelated edit of its node, and passes once the bug is fixed',
   seeds: 1,
-  shortCase: { name: ONE_EDIT.name, seeds: 1 },
-  cases: () => [...BUGS, ONE_EDIT.name],
+  shortCase: { test: 'test/contracts/readme-paths.slow.test.ts' },
+  cases: () => BUGS,
   async runRange(name, seed) {
-    const hasOneEdit = name === ONE_EDIT.name;
-    const problems = await inTempDir((folder) => tryKeptFailure(hasOneEdit ? ONE_EDIT.bug : name, folder, hasOneEdit));
+    const problems = await inTempDir((folder) => tryKeptFailure(name, folder));
     return tallyProblems(seed, 1, problems.length === 0 ? [] : [problems.join('; ')]);
   },
   findProblems: requireAllPass,
 };
 
 /** Keeps a failure in a copy of the nodes, runs it on edited ones, and returns what went wrong. */
-async function tryKeptFailure(name: string, folder: string, hasOneEdit: boolean): Promise<string[]> {
+async function tryKeptFailure(name: string, folder: string): Promise<string[]> {
   const protocol = dirname(name);
   const bug = basename(name);
   const system = PROTOCOLS.find((row) => row.name === protocol && row.bugs.includes(bug))?.system ?? 'bank';
@@ -72,7 +68,6 @@ async function tryKeptFailure(name: string, folder: string, hasOneEdit: boolean)
     const edited = join(folder, `${change}.mjs`);
     writeFileSync(edited, `${line}\n${source}`);
     await expectExit(EXIT.notAsExpected, change, `"${edited}" --bug ${bug}`);
-    if (hasOneEdit) return problems;
   }
   await expectExit(EXIT.asExpected, 'the fix', `"${script}"`);
   // This shows that the added message is no failure by itself.

@@ -12,6 +12,7 @@ import { exampleMutantsCampaign } from './example-mutants.js';
 import { examplesCampaign } from './examples.js';
 import { exploreCampaign } from './explore.js';
 import { generatedCampaign } from './generated.js';
+import { installationsCampaign } from './installations.js';
 import { changedMutantsCampaign, irrelevantChangesCampaign } from './irrelevant-changes.js';
 import { keptFailuresCampaign } from './kept-failures.js';
 import { linearizabilityCampaign } from './linearizability.js';
@@ -53,6 +54,7 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   examples: examplesCampaign,
   explore: exploreCampaign,
   generated: generatedCampaign,
+  installations: installationsCampaign,
   'irrelevant-changes': irrelevantChangesCampaign,
   'kept-failures': keptFailuresCampaign,
   linearizability: linearizabilityCampaign,

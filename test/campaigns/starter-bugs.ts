@@ -51,7 +51,7 @@ export const starterBugsCampaign: Campaign = {
   description: 'conform finds rare bugs in the TypeScript starter of paxos-bank',
   seeds: 1,
   seedsFor: () => 1,
-  shortCase: { name: 'a log that counts characters in place of bytes', seeds: 1 },
+  shortCase: { test: 'src/cli/starters/typescript.slow.test.ts' },
   cases: () => Object.keys(BUGS),
   runSeed: (name) => (seed) =>
     inTempDir(async (folder) => {

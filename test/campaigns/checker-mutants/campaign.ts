@@ -22,29 +22,23 @@ const MAX_SURVIVING_SHARE = 1 / 3;
 const MIN_SAMPLE = 30;
 const COSTLIEST_TESTS = 'test/contracts/checkers/variants.slow.test.ts';
 const PROPERTIES = Object.keys(PROPERTY_FOLDERS);
-/** This case tries one mutant without the slow tests, so its survivor does not count in the summary. */
-const FAST_TESTS = { name: 'mutual-exclusion with only its fast tests', property: 'mutual-exclusion' };
 
 /** A run is one mutant, and it passes if a test fails. The first seed chooses the sample, which more seeds extend. */
 export const checkerMutantsCampaign: Campaign = {
   description: 'the tests notice small changes to the checkers of the six named properties',
   seeds: 60,
   defaultJobs: 1,
-  shortCase: { name: FAST_TESTS.name, seeds: 1 },
-  cases: () => [...PROPERTIES, FAST_TESTS.name],
+  shortCase: { test: 'test/campaigns/checker-mutants/try-mutants.slow.test.ts' },
+  cases: () => PROPERTIES,
   /** Each property gets its share of the sites. Rounding the running total keeps the sum exact. */
   seedsFor(name, seeds) {
-    if (name === FAST_TESTS.name) return 1;
     const counts = PROPERTIES.map((property) => listSourceMutants(property).length);
     const seedsBefore = (position: number) => Math.round((seeds * sum(counts.slice(0, position))) / sum(counts));
     return Math.max(1, seedsBefore(PROPERTIES.indexOf(name) + 1) - seedsBefore(PROPERTIES.indexOf(name)));
   },
-  async runRange(name, seed, count) {
-    const hasSlowTests = name !== FAST_TESTS.name;
-    const property = hasSlowTests ? name : FAST_TESTS.property;
+  async runRange(property, seed, count) {
     const mutants = shuffleMutants(listSourceMutants(property), seed).slice(0, count);
-    const tests = selectPropertyTests(property).filter(({ file }) => hasSlowTests || !file.endsWith('.slow.test.ts'));
-    const survivors = (await findSurvivors(mutants, tests)).map(formatSurvivor);
+    const survivors = (await findSurvivors(mutants, selectPropertyTests(property))).map(formatSurvivor);
     // A sample takes minutes.
     process.stderr.write(survivors.map((survivor) => `survives: ${survivor}\n`).join(''));
     const tally = { ...createSeedTally(), runs: mutants.length, pass: mutants.length - survivors.length };

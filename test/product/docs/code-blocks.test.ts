@@ -2,7 +2,7 @@ import { readRepositoryFile } from '../../../tools/lint/source-files.js';
 import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
 import { EXTERNAL_BLOCK, TEMPLATE_BLOCK } from '../../support/docs/commands.js';
 import { GUIDES, PAGES_WITH_OWN_TESTS } from '../../support/docs/pages.js';
-import { SHORTENINGS } from '../../support/docs/shorter-commands.js';
+import { CAMPAIGN_COMMANDS, SHORTENINGS } from '../../support/docs/shorter-commands.js';
 
 /** The kinds of block that only one page's test runs. */
 const OWN_KINDS: Readonly<Record<string, string>> = {
@@ -28,6 +28,11 @@ test.each(Object.entries(PAGES_WITH_OWN_TESTS))('%s is read by %s', (page, file)
 test.each(SHORTENINGS)('%s has a command with %s, which the tests shorten', (page, text) => {
   const blocks = parseCodeBlocks(readRepositoryFile(page)).filter(({ info }) => /^sh\b/.test(info));
   expect(blocks.flatMap((block) => block.text.split('\n'))).toContainEqual(expect.stringContaining(text));
+});
+
+test.each(Object.entries(CAMPAIGN_COMMANDS))('%s has the commands that only a campaign runs', (page, ends) => {
+  const lines = readRepositoryFile(page).split('\n');
+  expect(ends.filter((end) => !lines.some((line) => line.endsWith(end)))).toEqual([]);
 });
 
 test.each(['README.md', 'docs/comparison.md', 'docs/nodes.md', 'docs/specifications.md'])(

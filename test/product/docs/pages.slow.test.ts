@@ -11,7 +11,7 @@ import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
 import { commandsOf, isSetUp } from '../../support/docs/commands.js';
 import { checkoutShell, createPageFolder, expectResult } from '../../support/docs/page-runner.js';
 import { MANUAL_PAGES, TUTORIAL } from '../../support/docs/pages.js';
-import { shortenCommand } from '../../support/docs/shorter-commands.js';
+import { isCampaignCommand, shortenCommand } from '../../support/docs/shorter-commands.js';
 import { UPDATE_GOLDEN } from '../../support/golden.js';
 
 /**
@@ -32,7 +32,7 @@ afterAll(() => {
 describe.each(MANUAL_PAGES.filter((page) => page !== TUTORIAL))('%s', (page) => {
   const text = readRepositoryFile(page);
   const blocks = parseCodeBlocks(text);
-  const commands = commandsOf(blocks).filter((command) => !isSetUp(command));
+  const commands = commandsOf(blocks).filter((command) => !isSetUp(command) && !isCampaignCommand(page, command));
   let folder: string;
   beforeAll(() => {
     folder = createPageFolder(home, page);

@@ -6,14 +6,14 @@ import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
 import { commandsOf } from '../../support/docs/commands.js';
 import { createPageFolder, readerShell, runCommands } from '../../support/docs/page-runner.js';
 import { TUTORIAL } from '../../support/docs/pages.js';
-import { shortenCommand } from '../../support/docs/shorter-commands.js';
+import { selectTestedCommands } from '../../support/docs/shorter-commands.js';
 
 const top = mkdtempSync(join(tmpdir(), 'tutorial-'));
 afterAll(() => rmSync(top, { recursive: true }));
 
-test('the tutorial leads to a project whose tests pass', async () => {
+test('the tutorial leads to a project with a node and a workflow', async () => {
   const blocks = parseCodeBlocks(readRepositoryFile(TUTORIAL));
-  const commands = commandsOf(blocks).map((command) => shortenCommand(TUTORIAL, command));
+  const commands = selectTestedCommands(TUTORIAL, commandsOf(blocks));
   const project = await runCommands(commands, createPageFolder(top, TUTORIAL), readerShell);
   expect(readFileSync(join(project, 'node.mts'), 'utf8')).toContain(blocks.find(({ info }) => info === 'ts')!.text);
   expect(readFileSync(join(project, '.github/workflows/touchstone.yml'), 'utf8')).toContain('conform mutex-ledger');

@@ -8,7 +8,7 @@ import { readRepositoryFile } from '../../../tools/lint/source-files.js';
 import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
 import { externalCommandsOf, TEMPLATE_BLOCK } from '../../support/docs/commands.js';
 import { readerShell, runCommands } from '../../support/docs/page-runner.js';
-import { shortenCommand } from '../../support/docs/shorter-commands.js';
+import { selectTestedCommands } from '../../support/docs/shorter-commands.js';
 
 const GUIDE = 'docs/specifications.md';
 const top = mkdtempSync(join(tmpdir(), 'own-system-'));
@@ -16,7 +16,7 @@ const [start, project, second] = ['start', 'job-queue', 'my-queue'].map((name) =
 mkdirSync(start);
 afterAll(() => rmSync(top, { recursive: true }));
 
-const readCommands = (page: string) => externalCommandsOf(page, TEMPLATE_BLOCK).map((one) => shortenCommand(page, one));
+const readCommands = (page: string) => selectTestedCommands(page, externalCommandsOf(page, TEMPLATE_BLOCK));
 
 async function runInProject(command: string): Promise<void> {
   const { code, out, err } = await readerShell(command, project);
@@ -74,7 +74,7 @@ serve((node) => ({
   });
 });
 
-test('goes from the template to a found bug, a kept failure and a fix, as in the other guide', async () => {
+test('goes from the template to a found bug and a kept failure, as in the other guide', async () => {
   const commands = readCommands('docs/own-system.md');
   const setUp = commands.splice(0, 3);
   expect(setUp).toEqual(readCommands(GUIDE).slice(0, 3));
@@ -85,13 +85,13 @@ test('goes from the template to a found bug, a kept failure and a fix, as in the
 test('passes its workflow, with its own copy of this package', async () => {
   const read = (file: string) => readFileSync(join(project, file), 'utf8');
   expect(JSON.parse(read('package-lock.json')).packages['node_modules/touchstone'].resolved).toMatch(/^file:vendor/);
-  const hasRun = externalCommandsOf(GUIDE, TEMPLATE_BLOCK).map(({ line }) => line);
+  const ofGuide = externalCommandsOf(GUIDE, TEMPLATE_BLOCK).map(({ line }) => line);
   for (const [, line] of read('.github/workflows/touchstone.yml').matchAll(/- run: (?!sudo )(.*)/g)) {
     // The machine is set up and the packages are installed already, and a test must not depend on random seeds.
     const command = line
       .replace('npm ci', '$& --dry-run')
       .replace(/--seeds \d+/, '--seeds 2 --first-seed 100 --jobs 1');
-    if (!hasRun.includes(line)) await runInProject(command);
+    if (!ofGuide.includes(line)) await runInProject(command);
   }
   expect(read('reports/search.xml')).toContain('<testcase');
 });

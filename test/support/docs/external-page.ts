@@ -9,7 +9,7 @@ import { testUnlessMissing } from '../external-programs.js';
 import { probeNativeLink } from '../native-link.js';
 import type { Command } from './commands.js';
 import { createPageFolder, runCommands } from './page-runner.js';
-import { shortenCommand } from './shorter-commands.js';
+import { selectTestedCommands } from './shorter-commands.js';
 
 const testPage = testUnlessMissing(
   probeNativeLink(),
@@ -17,8 +17,9 @@ const testPage = testUnlessMissing(
   ...probeLanguages('python', 'go'),
 );
 
-/** Runs the commands of a page's `sh external` blocks in real processes. */
+/** Runs the commands of a page's `sh external` blocks in real processes, unless only those that copy or edit files are left. */
 export function testExternalPage(page: string, commands: readonly Command[]): void {
-  const shortened = commands.map((command) => shortenCommand(page, command));
+  const shortened = selectTestedCommands(page, commands);
+  if (!shortened.some(({ line }) => /^(npx|npm) /.test(line))) return;
   testPage(page, () => inTempDir(async (home) => void (await runCommands(shortened, createPageFolder(home, page)))));
 }

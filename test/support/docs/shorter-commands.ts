@@ -24,3 +24,33 @@ export function shortenCommand(page: string, command: Command): Command {
   if (/touchstone (conform|explore) (?!.*--merge)/.test(command.line)) flags.push('--jobs 1');
   return { ...command, line: [command.line, ...flags].join(' ') };
 }
+
+/**
+ * The searches and suites that only the campaign `installations` runs, each by the end of its line. No command that the tests run
+ * may need their files.
+ */
+export const CAMPAIGN_COMMANDS: Readonly<Record<string, readonly string[]>> = {
+  'docs/banks.md': ['pause: leader of g1"'],
+  'docs/comparison.md': ['# exit 1', 'run failures', 'conform system.yaml --sim'],
+  'docs/exploring.md': [
+    '--seeds 10 --shrink',
+    '--save-failures failures # exit 1',
+    'run failures # exit 1',
+    '--known failures --save-failures failures',
+  ],
+  'docs/maelstrom.md': ['--seeds 1 --shrink # exit 1'],
+  'docs/own-system.md': ['--first-seed 1 --seeds 3', 'run failures'],
+  'docs/real-time.md': ['run failures'],
+  'docs/specifications.md': ['selftest system.yaml', '--sim --fail-fast # exit 1'],
+  'docs/tutorial.md': ['--sim --fail-fast # exit 1', 'npm test'],
+};
+
+export function isCampaignCommand(page: string, { line, code }: Command): boolean {
+  const written = code === 0 ? line : `${line} # exit ${code}`;
+  return (CAMPAIGN_COMMANDS[page] ?? []).some((end) => written.endsWith(end));
+}
+
+/** Returns the commands that the tests run, with their further flags. */
+export function selectTestedCommands(page: string, commands: readonly Command[]): Command[] {
+  return commands.filter((one) => !isCampaignCommand(page, one)).map((one) => shortenCommand(page, one));
+}
