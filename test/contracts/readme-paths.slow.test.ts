@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
@@ -8,10 +8,12 @@ import { parseCodeBlocks } from '../support/docs/code-blocks.js';
 import { copyExample, replaceInFile } from '../support/examples/copy-example.js';
 import { PYTHON, testWithLanguages } from '../support/examples/languages.js';
 import { skipConfirmations } from '../support/run/skip-confirmations.js';
+import { useSharedWorkers } from '../support/shared-workers.js';
 
 // The README's path for nodes: each of its commands passes a correct node, and fails one with a bug.
 
 skipConfirmations();
+useSharedWorkers();
 
 const folder = mkdtempSync(join(tmpdir(), 'core-nodes-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -81,5 +83,7 @@ test('explore, and the failure that it keeps', async () => {
     1,
     expect.stringContaining('money-conservation/'),
   ]);
+  const [file] = globSync(join(kept, '**/*.yaml'));
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/nearby: \d+/, 'nearby: 2'));
   expect(await touchstone('run', kept, ...javascriptNode(CORRECT))).toEqual([0, expect.anything()]);
 });

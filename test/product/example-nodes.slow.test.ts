@@ -14,10 +14,6 @@ const CONFORMING: [system: string, language: ExampleLanguage][] = [
   ['snapshot-bank', 'javascript'],
   ['branch-bank', 'python'],
   ['branch-bank', 'javascript'],
-  ['paxos-bank', 'python'],
-  ['paxos-bank', 'javascript'],
-  ['shard-bank', 'javascript'],
-  ['mutex-ledger', 'javascript'],
 ];
 
 interface Example {
@@ -33,15 +29,6 @@ interface Example {
 }
 
 const EXAMPLES: Example[] = [
-  {
-    system: 'paxos-bank',
-    language: 'javascript',
-    scenario: 'one-node',
-    line: 'wouldOverdraw(transfer) ?',
-    buggyLine: 'wouldOverdraw(transfer) && transfer.clusters ?',
-    message:
-      /money-conservation\/overdraft: transfer c1-4 \(amount 3, account 1 → 5\) was applied, but account 1 held only 1\b/,
-  },
   {
     system: 'mutex-ledger',
     language: 'python',

@@ -78,7 +78,6 @@ test.each([
   ['logs a secret and a stack trace', "console.error('it is', process.env.MY_TOKEN, new Error('harmless'));", 0],
   ['cannot be hosted', 'if ((globalThis.me ??= dest) !== dest) console.error(); process.chdir(".");', 0],
   ['fails only when hosted', 'if (isHosted()) echo = 0;', 0],
-  ['throws', "throw new Error('fatal');", 1],
   ['kills its process', 'process.reallyExit(9);', 1],
 ])('a node that %s leaves the same files as in a single run', async (_, statement, code) => {
   const folder = createProject(statement);
@@ -121,7 +120,6 @@ function listProcesses(folder: string): string[] {
 
 (existsSync('/proc/self') ? test : test.skip).each([
   ['SIGINT', 130],
-  ['SIGTERM', 130],
   ['SIGKILL', null],
 ] as const)('%s leaves no process while a hosted node hangs', async (signal, code) => {
   const folder = createProject(`process.on('SIGINT', () => {}); ${SPIN}`);

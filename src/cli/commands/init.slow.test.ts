@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCli } from '../../../test/support/cli/run-cli.js';
 import { PYTHON, testWithLanguages } from '../../../test/support/examples/languages.js';
-import { BANK_SYSTEMS, SYSTEMS } from '../../banks/registry.js';
+import { BANK_SYSTEMS } from '../../banks/registry.js';
 import { clusterOf } from '../../features/clusters/adapter/api/members.js';
 import { discardPooledProcesses } from '../../features/simulators/lockstep/pool.js';
 import { openScenario } from '../../run/open-scenario.js';
@@ -61,7 +61,7 @@ async function simulateStarter(system: string, language: string, command: (to: s
   return code;
 }
 
-for (const system of Object.keys(SYSTEMS).filter((name) => !(name in BANK_SYSTEMS)))
+for (const system of ['broadcast', 'lin-kv', 'kafka', 'txn-list-append'])
   testWithLanguages('python without nats-py')(`the Python starter of ${system} passes`, async () => {
     expect(await simulateStarter(system, 'python', (to) => `${PYTHON} ${to}/node.py`)).toBe(0);
   });

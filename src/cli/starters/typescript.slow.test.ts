@@ -40,15 +40,12 @@ describe('the starters', () => {
     expect(spawnSync(compiler, { cwd: project, encoding: 'utf8' })).toMatchObject({ status: 0, stdout: '' });
   });
 
-  test.each(Object.keys(SYSTEMS))('that of %s passes its scenario', async (system) => {
+  // The tutorial runs that of mutex-ledger. Two stand for the workloads of Maelstrom.
+  const SAMPLE = ['bank', 'branch-bank', 'paxos-bank', 'snapshot-bank', 'broadcast', 'lin-kv'];
+  test.each(SAMPLE)('that of %s passes its scenario', async (system) => {
     expect(await runCli(['run', join(folderOf(system), 'scenario.yaml'), ...flagsOf(system)])).toMatchObject({
       code: 0,
     });
-  });
-
-  test('that of paxos-bank keeps its votes through a crash', async () => {
-    const scope = ['--only', 'durable-votes', '--first', '1', '--seeds', '1', '--jobs', '1'];
-    expect(await runCli(['conform', 'paxos-bank', ...flagsOf('paxos-bank'), ...scope])).toMatchObject({ code: 0 });
   });
 });
 

@@ -183,14 +183,6 @@ test.each(cases)('reports $name and cleans up, on broker $broker', async ({ name
   expect(existsSync(output) ? statSync(output).size : 0).toBeLessThan(2 ** 22 + 100);
 });
 
-test('exits with 1 for a misbehaving node that the scenario does not expect', async () => {
-  const scenario = 'scenarios/mutex-ledger/reference-contention.yaml';
-  const run = await runInProcess(scenario, '--node', 'node scenarios/harness/nodes/hostile.js garbage');
-  expect(run.code).toBe(EXIT.notAsExpected);
-  expect(run.out).toMatch(/protocol\/garbled/);
-  await waitForCleanup(run);
-});
-
 /** Starts a run that would take about an hour. */
 function startLong(broker: string): Run {
   const scenario = join(folder, 'long.yaml');

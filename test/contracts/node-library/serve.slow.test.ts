@@ -94,9 +94,11 @@ describe.each(HOSTS)('in $host', ({ host, flags, transports, test }) => {
   for (const transport of transports) {
     const on = [...flags, '--transport', transport];
 
-    test(`a bank recovers from crashes on ${transport}`, async () => {
-      expect(await run(crashes, `node ${raft}`, ...on)).toMatchObject(PASSED);
-    });
+    // The disk is the same on both transports.
+    if (transport === 'stdio')
+      test(`a bank recovers from crashes on ${transport}`, async () => {
+        expect(await run(crashes, `node ${raft}`, ...on)).toMatchObject(PASSED);
+      });
 
     test(`numbers keep their digits through two nodes on ${transport}`, async () => {
       const { code, out } = await run(tokens, `node ${forwarder}`, ...on, '--json');

@@ -4,7 +4,9 @@ import { join } from 'node:path';
 import { discardPooledProcesses } from '../../../src/features/simulators/lockstep/pool.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
+import { useSharedWorkers } from '../../support/shared-workers.js';
 
+useSharedWorkers();
 const out = mkdtempSync(join(tmpdir(), 'touchstone-recovery-'));
 afterAll(() => {
   discardPooledProcesses();
@@ -61,6 +63,6 @@ test('a search finds a node that stops serving after a few requests', async () =
 });
 
 test('a search waits for a queue whose lease lasts a minute', async () => {
-  // On the second seed, a partition drops leases, so their jobs are done only after a minute.
-  expect(await explore('jobs-done.yaml', 'jobs.cjs 60000', 2)).toMatchObject({ passed: 2 });
+  // On this seed, a partition drops leases, so their jobs are done only after a minute.
+  expect(await explore('jobs-done.yaml', 'jobs.cjs 60000', 1, '--first-seed', '2')).toMatchObject({ passed: 1 });
 });

@@ -28,15 +28,14 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-async function runWithNode(examples: string, ...args: string[]) {
-  const command = `node ${join(examples, NODE)}`;
+async function runWithFaultyNode(...args: string[]) {
+  const command = `node ${join(faultyExamples, NODE)}`;
   const { code, out, err } = await runCli([...args, '--sim', '--node', command, '--out', folder]);
   return { code, text: (out + err).replace(/\s+/g, ' ') };
 }
 
 test('conform passes, with a note on the time and the ballots', async () => {
-  const result = await runWithNode(
-    faultyExamples,
+  const result = await runWithFaultyNode(
     'conform',
     'shard-bank',
     '--only',
@@ -50,7 +49,7 @@ test('conform passes, with a note on the time and the ballots', async () => {
   expect(result).toEqual({ code: 0, text: expect.stringMatching(`Elections: - In scenario \\d+, ${NOTE.source}`) });
 });
 
-test('the correct node gets no note', async () => {
-  const result = await runWithNode(EXAMPLES, 'run', `shard-bank/${SCENARIO}`);
-  expect(result).toEqual({ code: 0, text: expect.not.stringContaining('no leader') });
+test('the reference implementation gets no note', async () => {
+  const result = await runCli(['run', `shard-bank/${SCENARIO}`, '--sim', '--out', folder]);
+  expect(result).toMatchObject({ code: 0, out: expect.not.stringMatching(/no\s+leader/) });
 });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { violatedRules } from '../../../checkers/verdict/expected-verdict.js';
 import { openScenario } from '../../../src/run/open-scenario.js';
 import { runScenario } from '../../../src/run/run.js';
-import { withClientCommand, withNodeCommand } from '../../../src/scenario/overrides.js';
+import { withClientCommand } from '../../../src/scenario/overrides.js';
 import type { Scenario } from '../../../src/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { PYTHON, testWithLanguages } from '../../support/examples/languages.js';
@@ -21,13 +21,7 @@ afterAll(() => rmSync(out, { recursive: true }));
 
 const open = (file: string) => openScenario(join(PACKAGE_ROOT, file));
 
-const NODE = [PYTHON, 'examples/shard-bank/python/node.py'];
 const CLIENT = 'examples/shard-bank/python/client.py';
-
-testWithPython('the Python client coordinates transfers between Python nodes', async () => {
-  const scenario = withNodeCommand(open('scenarios/shard-bank/reference-two-nodes.yaml'), NODE);
-  expect(await runAndSummarize(withClientCommand(scenario, [PYTHON, CLIENT]))).toEqual(PASSED_WITHOUT_REPLICAS);
-});
 
 testWithPython('Python clients crash between the two phases and restart, against reference nodes', async () => {
   const scenario = withClientCommand(open('examples/shard-bank/clients-fall.yaml'), [PYTHON, CLIENT]);

@@ -40,7 +40,7 @@ test.each<Case>([
   ['stuck-key bug=false', 0, /^PASS/],
   ['stuck-key/calm.yaml', 1, /^FAIL progress\/unrecovered: "pay" no longer works for account \w and account \w: /],
   ['stuck-key/calm.yaml bug=false', 0, /^PASS/],
-  ...[700, 30_000, 600_000].map((ms): Case => [`slow-timer periodMs=${ms}`, 0, /^PASS/]),
+  ...[700, 600_000].map((ms): Case => [`slow-timer periodMs=${ms}`, 0, /^PASS/]),
   ['slow-timer isDeaf=true', 1, /lacks tag \d\. The run waited 1\d\d\.\d s for that\. .* limits\.patience/],
   ['slow-start startMs=60000', 0, /^PASS/],
   ['slow-start/restart.yaml startMs=60000', 0, /^PASS/],

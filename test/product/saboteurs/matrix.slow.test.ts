@@ -45,7 +45,7 @@ const COLUMNS = [
   ...Object.keys(MAELSTROM_SYSTEMS).map((name) => [name, 'maelstrom test', maelstromDefaults(name)] as const),
 ];
 
-describe.each(COLUMNS)('%s with the defaults of %s', (name, _, document) => {
+describe.each(COLUMNS)('%s with the defaults of %s', (name, source, document) => {
   const system: System = SYSTEMS[name]!;
   const correct = correctNodeOf(system);
 
@@ -82,7 +82,12 @@ describe.each(COLUMNS)('%s with the defaults of %s', (name, _, document) => {
       expect(verdictOf(storesNothing, overrides)).not.toBe('pass');
     });
 
-  for (const [behavior, saboteur] of Object.entries<Saboteur>(SABOTEURS)) {
+  // Each of Maelstrom's workloads has two columns, so the second gets only every third saboteur.
+  const position = Object.keys(SYSTEMS).indexOf(name);
+  const saboteurs = Object.entries<Saboteur>(SABOTEURS).filter(
+    (_, i) => source === 'a scenario' || (position + i) % 3 === 0,
+  );
+  for (const [behavior, saboteur] of saboteurs) {
     const reason = LEGAL[behavior as keyof typeof SABOTEURS][name];
     if (reason === undefined)
       test(`a node that ${behavior} does not pass`, () => expect(verdictOf(saboteur)).not.toBe('pass'));

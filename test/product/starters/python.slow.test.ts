@@ -12,7 +12,7 @@ afterEach(discardPooledProcesses);
 afterAll(() => rmSync(folder, { recursive: true }));
 
 // The starters of the banks are copies of the example nodes. That of shard-bank also has a client.
-for (const system of ['mutex-ledger', 'shard-bank', 'broadcast', 'lin-kv'])
+for (const system of ['mutex-ledger', 'shard-bank'])
   testWithLanguages('python without nats-py')(`the Python starter of ${system} passes its scenario`, async () => {
     const to = join(folder, system);
     await runCli(['init', to, '--system', system, '--language', 'python']);

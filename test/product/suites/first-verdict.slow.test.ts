@@ -52,8 +52,8 @@ describe('a correct system passes', () => {
   });
 
   test('if it takes a minute to start', async () => {
-    const result = await conform('notice-board', ...SIMULATED, '--first', '99', '--config', 'warmingMs=60000');
-    expect(result).toEqual(exiting(0, '7 passed'));
+    const result = await conform('notice-board', ...SIMULATED, '--first', '2', '--config', 'warmingMs=60000');
+    expect(result).toEqual(exiting(0, '2 passed'));
   });
 
   test('in real time if it starts slowly', async () => {

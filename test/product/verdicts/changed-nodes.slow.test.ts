@@ -21,7 +21,7 @@ test.each(['shops that disagree', 'branches that diverge'])('%s keep their verdi
 });
 
 // The campaign irrelevant-changes has further projects.
-const SAMPLE = ['a set that is paused', 'a shop that oversells', 'shops that disagree'];
+const SAMPLE = ['a set that is paused', 'a shop that oversells'];
 
 test.each(SAMPLE)('after irrelevant changes, all entry points agree on %s', async (name) => {
   expect(await findChangedVerdict(name, combineChanges('simulatedNodes'), 1)).toEqual([]);

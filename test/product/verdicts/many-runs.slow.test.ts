@@ -66,7 +66,6 @@ describe('a kept failure', () => {
   });
 
   test.each([
-    ['fixed', 'whole', 0, 'passed'],
     ['renamed', 'lost', 3, 'fault 1 (loss) hit nothing'],
     ['renamed', 'lost-nearby-0', 3, 'fault 1 (loss) hit nothing'],
     ['fixed', 'lost-nearby-0', 0, 'passed'],

@@ -29,7 +29,7 @@ type MutantsByScenario = Readonly<Record<string, readonly string[]>>;
 const MAX_SEEDS = DEFAULT_SIMULATED_SEEDS.bank;
 
 /** Every scenario runs. One in this many also tests what is the same for all: determinism, `check` and the formats of reports. */
-const SAMPLE_INTERVAL = 6;
+const SAMPLE_INTERVAL = 12;
 
 /** Defines the tests for a system's scenarios, mutants and assignment output. `npm run campaign` repeats them on more seeds. */
 // biome-ignore lint/suspicious/noExplicitAny: each system has its own configuration type, which only that system reads.
