@@ -76,7 +76,7 @@ function createOperationPrinter({ print, layout = PLAIN_LAYOUT }: ConformHooks) 
 }
 
 /** Adds the comparison and the derived scenarios to the summary. With `--save-failures`, it names the copies of the findings. */
-function summarizeDerivedSuite(tested: TestedSuite, suite: PlannedDerivedSuite): TestedSuite {
+export function summarizeDerivedSuite(tested: TestedSuite, suite: PlannedDerivedSuite): TestedSuite {
   const { results, request } = tested;
   const { plan, derived } = suite;
   const runs = [...results.runs, ...tested.warnings];
