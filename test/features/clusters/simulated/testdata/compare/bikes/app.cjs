@@ -48,26 +48,23 @@ const routes = {
       return { status: 200 };
     }),
 
-  async '/rent'({ key, rider, bike }) {
-    let event;
+  '/rent'({ key, rider, bike }) {
     const work = async (db) => {
       await db.query(`SELECT FROM bikes WHERE name = $1${BUG === 'double-rent' ? '' : ' FOR UPDATE NOWAIT'}`, [bike]);
       if ((await db.query('SELECT FROM rentals WHERE bike = $1', [bike])).rowCount > 0)
         return { status: 422, reason: 'the bike is out' };
       await db.query('UPDATE riders SET credit = credit - $2, updated_at = now() WHERE name = $1', [rider, PRICE]);
-      [event] = (
+      const [event] = (
         await db.query('INSERT INTO rentals (code, bike, rider) VALUES ($1, $2, $3) RETURNING *', [
           randomUUID(),
           bike,
           rider,
         ])
       ).rows;
-      if (BUG !== 'no-outbox') await db.query('INSERT INTO outbox (event) VALUES ($1)', [event]);
+      await db.query('INSERT INTO outbox (event) VALUES ($1)', [event]);
       return { status: 201, rental: event.id, code: event.code };
     };
-    const answer = await once(key, work, BUG !== 'no-transaction');
-    if (BUG === 'no-outbox' && event) await publish(event);
-    return answer;
+    return once(key, work, BUG !== 'no-transaction');
   },
 };
 
