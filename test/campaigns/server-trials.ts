@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { cpSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { clusterOf } from '../../src/features/clusters/adapter/api/members.js';
@@ -12,6 +12,7 @@ import { checkInSimulation } from '../../src/run/simulate-in-memory.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { runCli } from '../support/cli/run-cli.js';
 import { buildStore, writeStoreScenario, writeStoreSystem } from '../support/disk/stores.js';
+import { copyTemplate } from '../support/examples/copy-example.js';
 import {
   createDatabaseStarter,
   findMissingStarterServer,
@@ -83,6 +84,81 @@ function tryReplicatedGroups(folder: string, host: string): Promise<string | und
   ];
   writeFileSync(file, JSON.stringify({ system: join(TESTDATA, 'groups/replicated.yaml'), host, workload, faults }));
   return tryCommand(folder, ['run', file], /^PASS/);
+}
+
+/** Redis and PostgreSQL must keep acknowledged writes through a slow disk and torn writes. */
+function tryDiskFaults(folder: string): Promise<string | undefined> {
+  const file = join(folder, 'scenario.yaml');
+  const workload = { clients: 2, think: '200ms', duration: '8s' };
+  const faults = [
+    { at: '0ms', for: '3s', 'slow-sync': 'cache1', by: '1200ms' },
+    { at: '2900ms', for: '50ms', crash: 'cache1' },
+    { at: '4s', 'torn-write': ['cache1', 'db1'] },
+    ...['cache1', 'db1'].map((node) => ({
+      when: { disk: 'write', node, since: '5s', nth: 1 },
+      for: '50ms',
+      'power-loss': node,
+    })),
+  ];
+  writeFileSync(file, JSON.stringify({ system: join(TESTDATA, 'groups/system.yaml'), host: 'sim', workload, faults }));
+  return tryCommand(folder, ['run', file], /^PASS/);
+}
+
+/** The derived suite must crash a consumer of JetStream between its write and its acknowledgment. */
+function tryConsumer(folder: string): Promise<string | undefined> {
+  const flags = ['--sim', '--jobs', '1', '--no-shrink', '--fail-fast', '--config', 'bug=not-idempotent'];
+  const only = ['--only', 'crash of n1 after KV create shipped'];
+  return tryCommand(folder, ['conform', join(TESTDATA, 'consumer/system.yaml'), ...flags, ...only], /shipped 2 times/);
+}
+
+/** A worker on JetStream and PostgreSQL that crashes before it acknowledges its job does that job twice. */
+function tryRedelivery(folder: string): Promise<string | undefined> {
+  const flags = ['--only', 'charge + fault', '--config', 'bug=twice'];
+  return tryCommand(
+    folder,
+    ['conform', join(TESTDATA, 'compare/billing/system.yaml'), ...flags],
+    /Fix next: compare\/.*accounts.owed/,
+  );
+}
+
+/** Seed 4 is the first with a long outage of Redis. */
+function tryLongOutage(folder: string): Promise<string | undefined> {
+  const flags = ['--sim', '--jobs', '1', '--first-seed', '4', '--seeds', '1', '--config', 'bug=none'];
+  return tryCommand(folder, ['explore', join(TESTDATA, 'job-queue/system.yaml'), ...flags], /^AS EXPECTED.* outages /);
+}
+
+/** A kept race must pass after its fix, although its stall names a function that has been renamed. */
+function tryFixedRace(folder: string): Promise<string | undefined> {
+  cpSync(join(TESTDATA, 'kept-race'), folder, { recursive: true });
+  const file = join(folder, 'server.go');
+  const fixed = readFileSync(file, 'utf8').replace(
+    /func apply.*/,
+    'var whole sync.Mutex\n$&\nwhole.Lock()\ndefer whole.Unlock()',
+  );
+  writeFileSync(file, fixed.replaceAll('save(', 'store('));
+  execFileSync('go', ['build', '-o', 'server', file], { cwd: folder, env: { ...process.env, CGO_ENABLED: '0' } });
+  return tryCommand(folder, ['run', join(folder, 'failures/go.yaml')], /^PASS.*stalled at \d+ of the \d+ places/);
+}
+
+/** The service refunds a booking again when it is cancelled again. Without a booking, `cancel` only gets a 404. */
+function trySecondStep(folder: string): Promise<string | undefined> {
+  const flags = ['--only', 'cancel: lost reply', '--sim', '--jobs', '1', '--no-shrink'];
+  const system = join(TESTDATA, 'steps/second-step/system.yaml');
+  return tryCommand(folder, ['conform', system, ...flags], /refunded 2 times.*lost reply of n1 to POST \/cancel/);
+}
+
+function tryShrinkingLostReplies(folder: string): Promise<string | undefined> {
+  const file = join(folder, 'scenario.yaml');
+  const workload = { clients: 2, think: '20ms', duration: '300ms', calm: 'all' };
+  const faults = [{ at: '0ms', 'lose-reply': 'n1', nth: 2, every: 3 }];
+  const system = join(TESTDATA, 'orders/system.yaml');
+  writeFileSync(file, JSON.stringify({ system, config: { bug: 'client' }, workload, faults }));
+  const flags = ['--sim', '--shrink', '--first-seed', '1', '--seeds', '1', '--jobs', '1'];
+  return tryCommand(folder, ['explore', file, ...flags], /^FAIL set\/duplicate.* to 1 operation and 1 fault/);
+}
+
+function tryHttpTemplate(folder: string): Promise<string | undefined> {
+  return tryCommand(folder, ['run', join(copyTemplate(folder, 'http-service'), 'failures'), '--sim'], /^PASS/);
 }
 
 function tryMariadbService(folder: string, autocommit: number, expected: RegExp): Promise<string | undefined> {
@@ -169,6 +245,14 @@ export const SERVER_TRIALS = new Map<string, ServerTrial>([
   ['etcd/raft: send-before-sync', (folder) => tryGoRaft(folder, 'etcd-kv', 'send-before-sync', 'protocol/died')],
   ['replicated groups: simulated', (folder) => tryReplicatedGroups(folder, 'sim')],
   ['replicated groups: real time', (folder) => tryReplicatedGroups(folder, 'nats')],
+  ['groups: disk faults', tryDiskFaults],
+  ['jetstream consumer: not idempotent', tryConsumer],
+  ['jetstream consumer: real time', tryRedelivery],
+  ['redis worker: long outage', tryLongOutage],
+  ['go server: fixed race', tryFixedRace],
+  ['python service: second step', trySecondStep],
+  ['node service: shrunk lost reply', tryShrinkingLostReplies],
+  ['template: http-service', tryHttpTemplate],
   ['mariadb service: autocommit', (folder) => tryMariadbService(folder, 1, /not-atomic.*crash after INSERT payments/)],
   ['mariadb service: transaction', (folder) => tryMariadbService(folder, 0, /1 passed/)],
   ...Object.entries(POSTGRESQL_REPORTS).map(

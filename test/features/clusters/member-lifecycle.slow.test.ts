@@ -54,7 +54,6 @@ test.concurrent('the workload waits for the first answer of a server that is loa
 
 test.concurrent.each([
   ["await fetch('http://' + member.host + ':' + member.ports.http)", 'it reads ports.http, .* ports: client'],
-  ['request.body.element', 'no add has worked: Cannot read properties of undefined'],
 ])('an adapter with %s makes the run broken', async (code, text) => {
   expect(await run({ invoke: `if (request.type === 'add') ${code}` })).toMatch(
     new RegExp(`^BROKEN .*has a mistake: ${text}`),

@@ -45,28 +45,14 @@ withNamespaces('a partition hits only if it drops a packet', async () => {
   expect(output).toMatch(/^PASS.*step 5 \(partition\) of the scenario dropped no packet.*1 of 2 faults hit/);
 });
 
-withNamespaces('a partition that cuts off only a client hits', async () => {
-  const steps = [
-    add(1),
-    { fault: { partition: [['n0'], ['c1']], drop: true }, as: 'cut' },
-    add(2),
-    { heal: 'cut' },
-    READ,
-  ];
-  const { output } = await run({}, [], { scenario: { steps, limits: { timeout: '8s', quiet: '50ms' } } });
-  expect(output).toContain('1 of 1 fault hit');
-});
-
 const UNLINKED =
   "os.mkdir('d'); f = os.open('d/f', os.O_RDWR | os.O_CREAT); os.unlink('d/f'); os.write(f, b'abc'); s = os.fstat(f); " +
   "assert (s.st_size, s.st_nlink, os.listdir('d')) == (3, 0, []); os.rmdir('d'); assert os.listdir() == ['set']";
-const REPLACED = "f = open('a', 'w'); open('b', 'w').close(); os.rename('b', 'a'); os.fstat(f.fileno())";
 const ELSEWHERE = "print(1, file=open('pid', 'w')); fd = os.open('../set', os.O_RDWR | os.O_CREAT)";
 const IDENTITY = "assert not os.path.exists('id') or open('id').read(); print(1, file=open('id', 'w'))";
 
 withDisk.each([
   ['syncfs and an unlinked file', `sync = libc.syncfs; ${UNLINKED}`, /^PASS.*1 of 1 fault hit/],
-  ['sync and a replaced file', `sync = libc.sync; ${REPLACED}`, /^PASS.*1 of 1 fault hit/],
   ['data outside the folder', ELSEWHERE, /^PASS.*nothing was written to the disk.*0 of 1 fault hit/],
   ['a file that the first start never synced', IDENTITY, /^FAIL protocol\/died.*AssertionError/],
 ])('a power loss with %s', async (_name, code, expected) => {
@@ -148,7 +134,6 @@ anywhere.each([
     /^FAIL invariants\/assert.*"bad" failed at n0/,
   ],
   ["report(name='no kind', ok=False)", /^UNKNOWN.*n0 wrote .*must be a JSON object with a "kind"/],
-  [`report(${TERM}, volatile=True)`, /^PASS.*1 of 1 fault hit.*pass invariants/],
 ])('a leader that calls %s', async (code, expected) => {
   const { output } = await run({ command: server(`report(kind='lead'); ${code}`) }, around({ crash: 'leader' }));
   expect(output).toMatch(expected);

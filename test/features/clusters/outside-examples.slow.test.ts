@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
@@ -47,15 +47,6 @@ describe('PostgreSQL', () => {
   testWithPostgres('loses an update at READ COMMITTED', () =>
     expectFailure(example('postgresql/bugs/read-committed.yaml'), /Expected a1=8\b.* lost update/),
   );
-
-  testWithPostgres('passes the same interleaving at SERIALIZABLE', async () => {
-    const text = readFileSync(example('postgresql/bugs/read-committed.yaml'), 'utf8')
-      .replace('isolation: READ COMMITTED', 'isolation: SERIALIZABLE')
-      .replace('../system.yaml', JSON.stringify(example('postgresql/system.yaml')));
-    writeFileSync(join(out, 'control.yaml'), text);
-    await expectPass(join(out, 'control.yaml'));
-    expect(readRunFile('n1.member.log')).toContain('could not serialize access');
-  });
 });
 
 describe('the HTTP service', () => {

@@ -33,8 +33,9 @@ describe.each(readdirSync(FOLDER).map((file, i) => [file, i] as const))('%s', (f
   test('passes', () => expect(check(output)).toMatchObject({ verdict: 'pass' }));
 
   test('does not pass if a balance is changed or missing', () => {
-    // The balances take turns in how they are altered.
+    // Every second balance is altered, and they take turns in how.
     const altered = [...output.matchAll(MARKED)]
+      .filter((_, i) => i % 2 === 0)
       .map(alter)
       .map((choices, i) => choices[(fileIndex + i) % choices.length]);
     expect(altered.length).toBeGreaterThan(0);

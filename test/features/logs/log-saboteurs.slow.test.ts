@@ -52,7 +52,9 @@ describe.each(Object.entries(MODEL_NAMES))('--model %s', (model, { workload: nam
   const workload = LOG_WORKLOADS[name];
   if (workload === undefined) throw new Error(`add a generator for the workload ${name} to LOG_WORKLOADS`);
 
-  describe.each<KeyStyle>(workload.hasPairs ? ['no keys', 'pairs', ':key'] : ['no keys'])('with %s', (keys) => {
+  // The models take turns in how they write their keys.
+  const keyed = Object.keys(MODEL_NAMES).indexOf(model) % 2 === 0 ? 'pairs' : ':key';
+  describe.each<KeyStyle>(workload.hasPairs ? ['no keys', keyed] : ['no keys'])('with %s', (keys) => {
     const verdictsOf = (saboteur = correctServer) => {
       // One sabotaged object among others must be enough. An object that is merely unavailable breaks no rule.
       const other = saboteur === LOG_SABOTEURS['answers only with errors'] ? saboteur : correctServer;

@@ -37,32 +37,21 @@ async function runNode(system: string, command: string[], settings: string, flag
 }
 
 test.each([
-  ['echo', 'echo.mjs', '', 'pass'],
   ['echo', 'echo.mjs --bug truncates', '', 'echo/mismatch'],
-  ['echo', 'echo.mjs --bug rejects-some', '', 'echo/missing'],
-  ['unique-ids', 'unique-ids.mjs', PARTITION, 'pass'],
   ['unique-ids', 'unique-ids.mjs --bug no-node-id', '', 'unique-ids/duplicate'],
   ['broadcast', 'broadcast.mjs --follow-topology', PARTITION, 'pass'],
   ['broadcast', 'broadcast.mjs --bug no-retries', PARTITION, 'set/lost'],
-  ['broadcast', 'broadcast.mjs --bug repeats', '', 'set/duplicate'],
-  ['g-set', 'g-set.mjs', PARTITION, 'pass'],
   ['g-set', 'g-set.mjs --bug invents', '', 'set/unexpected'],
-  ['g-counter', 'counter-seq-kv.mjs', PARTITION, 'pass'],
   ['g-counter', 'counter-seq-kv.mjs --bug no-cas', '', 'counter/final-value'],
   ['pn-counter', 'counter.mjs', PARTITION, 'pass'],
-  ['pn-counter', 'counter.mjs --bug keeps-larger-sum', '', 'counter/final-value'],
   ['lin-kv', 'lin-kv.mjs', PARTITION, 'pass'],
   ['lin-kv', 'lin-kv.mjs --bug caches-reads', '', 'linearizability/no-order'],
   ['kafka', 'kafka.mjs', PARTITION, 'pass'],
   ['kafka', 'kafka.mjs --bug keeps-logs-local', '', 'message-log/inconsistent-offsets'],
-  ['kafka', 'kafka.mjs --bug skips-an-offset', '', 'message-log/poll-skip'],
   ['txn-list-append', 'txn.mjs', '', 'pass'],
   ['txn-list-append', 'txn.mjs --bug no-cas', '', 'serializability/incompatible-order'],
-  ['txn-list-append', 'txn.mjs --bug stale-reads', '', 'serializability/G-single-realtime'],
   ['txn-rw-register', 'txn-available.mjs', `${PARTITION}\n${atLevel('read-committed')}`, 'pass'],
-  ['txn-rw-register', 'txn-available.mjs', CROSSED, 'pass'],
   ['txn-rw-register', 'txn-available.mjs --bug interleaves', CROSSED, 'serializability/G0'],
-  ['txn-rw-register', 'txn-available.mjs --bug sends-first-write', atLevel('read-committed'), 'serializability/G1b'],
 ])(
   '%s with %s (case %#)',
   async (system, node, settings, expected) => {

@@ -60,6 +60,7 @@ test('the printed command repeats one combination, with its settings', async () 
     '1',
     '--config',
     'holdMs=2',
+    '--no-shrink',
     '--save-failures',
     kept,
   );

@@ -1,23 +1,15 @@
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
-import { externalCommandsOf } from '../../support/docs/commands.js';
-import { createPageFolder, runCommands } from '../../support/docs/page-runner.js';
-import { shortenCommand } from '../../support/docs/shorter-commands.js';
 import { useServices } from '../../support/examples/compared-services.js';
 import { copyTemplate } from '../../support/examples/copy-example.js';
 import { skipConfirmations } from '../../support/run/skip-confirmations.js';
 
-// The README's path for a service, and the template nats-service. templates/ installs the template http-service.
+// The template nats-service. templates/ installs the template http-service.
 
 skipConfirmations();
 const { out, testWith } = useServices('simulated');
 const BOOKINGS = join(PACKAGE_ROOT, 'examples/bookings/system.yaml');
-
-testWith(BOOKINGS)("the README's command prints the README's finding", async () => {
-  const commands = externalCommandsOf('README.md').map((command) => shortenCommand('README.md', command));
-  await runCommands(commands, createPageFolder(out, 'README.md'));
-});
 
 const BUGS = ['NOTIFY_CONCURRENTLY', 'CACHE_BALANCES', 'LOCK_WITHOUT_REVISION'];
 
@@ -35,9 +27,4 @@ testWith(BOOKINGS)('the example of the template nats-service passes', async () =
 testWith(BOOKINGS)(`that example finds ${BUGS.join(', ')}`, async () => {
   const failed = expect.arrayContaining(['causal-order', 'read-your-writes', 'mutual-exclusion']);
   expect(await runExample(...BUGS)).toEqual({ code: 1, failed });
-});
-
-testWith(BOOKINGS)('that example finds READ_ONE_BY_ONE', async () => {
-  const failed = expect.arrayContaining(['snapshot-consistency']);
-  expect(await runExample('READ_ONE_BY_ONE')).toEqual({ code: 1, failed });
 });

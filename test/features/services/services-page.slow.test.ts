@@ -1,21 +1,26 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { splitCommand } from '../../../src/app/split-command.js';
 import { clusterOf } from '../../../src/features/clusters/adapter/api/members.js';
 import { findMissingServer } from '../../../src/features/clusters/members/requirements.js';
+import { discardPooledProcesses } from '../../../src/features/simulators/lockstep/pool.js';
 import { openSystemFile } from '../../../src/run/open-system.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { readRepositoryFile } from '../../../tools/lint/source-files.js';
+import { runCli } from '../../support/cli/run-cli.js';
 import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
 import { externalCommandsOf } from '../../support/docs/commands.js';
-import { checkoutShell, expectResult, runCommands } from '../../support/docs/page-runner.js';
+import { expectResult, runCommands, type Shell } from '../../support/docs/page-runner.js';
 import { shortenCommand } from '../../support/docs/shorter-commands.js';
-import { copyExample, replaceInFile } from '../../support/examples/copy-example.js';
+import { withoutRepetitions } from '../../support/examples/compared-services.js';
+import { copyExample } from '../../support/examples/copy-example.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
 
 const PAGE = 'docs/services.md';
 const folder = mkdtempSync(join(tmpdir(), 'services-page-'));
+afterAll(discardPooledProcesses);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 cpSync(join(PACKAGE_ROOT, 'examples/bookings'), folder, { recursive: true });
@@ -46,9 +51,20 @@ test('the example has the same file', () => {
 const COMMANDS = externalCommandsOf('docs/services.md');
 const [INIT, DRY_RUN, CONFORM, SAVE, RUN_SAVED, EXPLORE, REPLAY] = COMMANDS;
 
-test('the page has no further command', () => {
+const README_COMMANDS = externalCommandsOf('README.md');
+
+test('the page has no further command, and the README only repeats one', () => {
   expect(COMMANDS).toHaveLength(7);
+  const line = `${CONFORM.line.replace('system.yaml', 'examples/bookings/$&')} --fail-fast`;
+  expect(README_COMMANDS).toMatchObject([{ line, code: CONFORM.code, excerpts: [] }]);
 });
+
+/** Runs a command that needs no shell in this process, which has loaded and compiled the product already. */
+const inThisProcess: Shell = (command, cwd) => {
+  const previous = process.cwd();
+  process.chdir(cwd);
+  return runCli(splitCommand(command).slice(2)).finally(() => process.chdir(previous));
+};
 
 test('the first command writes a system file from a Compose file', async () => {
   const project = mkdtempSync(join(folder, 'compose-'));
@@ -64,7 +80,7 @@ testService('a dry run shows each reply and its writes, and no report says "pass
   const project = copyExample(folder, 'bookings');
   const formats = ['junit', 'csv', 'markdown', 'html'];
   const flags = formats.map((format) => `--${format} dry.${format}`).join(' ');
-  const result = await checkoutShell(`${DRY_RUN.line} ${flags}`, project);
+  const result = await inThisProcess(`${DRY_RUN.line} ${flags}`, project);
   expectResult(DRY_RUN, result);
   const text = result.out.replace(/\s+/g, ' ');
   expect(text).toContain('cancel 204 DELETE bookings The comparison will not compare these values: IDs and tokens');
@@ -77,13 +93,13 @@ testService('a dry run shows each reply and its writes, and no report says "pass
   expect(reports[0]).toContain('<skipped message="a dry run gives no verdict"/>');
 });
 
-testService('the commands without rules find the race, and keep it until a unique index fixes it', async () => {
+testService('the commands without rules find the race, and keep it', async () => {
   const project = copyExample(folder, 'bookings');
-  // One run stands for both commands, because the second only adds flags for files.
+  // One run also stands for the README's command, and for the one that only adds flags for files.
   expect(SAVE.line).toContain(CONFORM.line);
-  await runCommands([shortenCommand(PAGE, { ...CONFORM, line: SAVE.line }), RUN_SAVED], project);
-  replaceInFile(join(project, 'migrate.js'), 'seat int NOT NULL', 'seat int NOT NULL UNIQUE');
-  await runCommands([{ ...RUN_SAVED, code: 0 }], project);
+  const abridged = [...CONFORM.abridged, ...README_COMMANDS[0].abridged];
+  await runCommands([shortenCommand(PAGE, { ...CONFORM, line: SAVE.line, abridged })], project, inThisProcess);
+  await withoutRepetitions(() => runCommands([RUN_SAVED], project, inThisProcess));
 });
 
 testService('the commands with rules find it too, and open its database', async () => {
@@ -94,5 +110,6 @@ testService('the commands with rules find it too, and open its database', async 
   const scenario = { system: './system.yaml', given: ['login'], limits: { patience: '1s' }, steps: RACE };
   writeFileSync(join(project, 'race.yaml'), JSON.stringify(scenario));
   const explore = { ...EXPLORE, line: EXPLORE.line.replace('system.yaml', 'race.yaml') };
-  await runCommands([shortenCommand(PAGE, explore), REPLAY], project);
+  await runCommands([shortenCommand(PAGE, explore)], project, inThisProcess);
+  await runCommands([REPLAY], project);
 });

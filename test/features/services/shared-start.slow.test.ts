@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { CliConsole } from '../../../src/cli/console.js';
 import { observeActivities } from '../../../src/support/activity.js';
 import { runCli } from '../../support/cli/run-cli.js';
-import { SHELF, useServices } from '../../support/examples/compared-services.js';
+import { SHELF, useServices, withoutRepetitions } from '../../support/examples/compared-services.js';
 
 // The shelf has three updates, two starting states, and tokens that expire during a simulated suite.
 
@@ -58,9 +58,9 @@ testWith(SHELF)('a verdict survives an interrupt in the reports, and nothing is 
   const controller = new AbortController();
   const markdown = join(out, 'interrupted.md');
   const flags = ['--only', 'compare rate', '--config', 'mode=lost-rating', '--jobs', '1', '--markdown', markdown];
-  const { code, text } = await conform(flags, () => controller.abort(), {
-    interruptible: (work) => work(controller.signal),
-  });
+  const { code, text } = await withoutRepetitions(() =>
+    conform(flags, () => controller.abort(), { interruptible: (work) => work(controller.signal) }),
+  );
   const report = readFileSync(markdown, 'utf8');
   expect([code, text + report]).toEqual([130, expect.not.stringMatching(/broken/i)]);
   expect(report).toMatch(/rate \S+ rate.*no-serial-order.*because of the interrupt/s);

@@ -19,7 +19,7 @@ async function explore(...args: string[]) {
     '--first-seed',
     '1',
     '--seeds',
-    '2',
+    '1',
     '--jobs',
     '1',
     '--no-shrink',

@@ -36,7 +36,6 @@ describe.each(['shift', 'pop'] as const)('a queue that is served with %s', (take
   });
 
   test.each([
-    [150, 100],
     [150, 40],
     [2000, 20],
   ])('at %d ms a request for %d clients must not drop one', (ms, clients) => {

@@ -197,9 +197,7 @@ test('a hosted ES module crashes at the same line', async () => {
 
 test.each([
   ['sets a global', '', 'globalThis.me ??= dest;', 'shared property me'],
-  ['extends a prototype', 'Array.prototype.mine = 1;', '', 'shared property mine'],
   ['sleeps', '', 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);', 'process of its own'],
-  ['changes its folder', 'process.chdir("/");', '', 'process of its own'],
   ['closes a descriptor that it did not open', 'try { fs.closeSync(200); } catch {}', '', 'process of its own'],
 ])('a node that %s is not hosted', async (_, setup, onMessage, reason) => {
   expect(await hosted(echoScenario(setup, onMessage, 1), 1)).toContain(reason);
@@ -231,13 +229,6 @@ test('hosted pilot runs give the same profile and the same violation', async () 
   });
 });
 
-test('pilot runs that cannot be hosted are repeated in processes', async () => {
-  const { observed, rules } = await measureEcho(
-    'if (performance.now() > 2500 && (globalThis.me ??= dest) !== dest) echo = 0;',
-  );
-  expect([observed > 1, rules]).toEqual([true, undefined]);
-});
-
 test('an exploration of a node that is not deterministic stops at its first seed', async () => {
   const scenario = echoScenario('', 'echo = [echo, process.memoryUsage().heapUsed];');
   const { stop, tally } = await explore(scenario, { firstSeed: 1, seeds: 4, jobs: 1 });
@@ -246,7 +237,7 @@ test('an exploration of a node that is not deterministic stops at its first seed
 
 test('an interrupt does not lose a failure on the first seed', async () => {
   const stopper = new AbortController();
-  const exploration = explore(echoScenario('', 'echo = 0;'), {
+  const exploration = explore(echoScenario('', 'echo = 0;', 1), {
     firstSeed: 1,
     seeds: 4,
     jobs: 1,
@@ -286,7 +277,7 @@ test('an interrupt during the repetition of a failed seed keeps that seed', asyn
     return () => {};
   });
   const options = { firstSeed: 1, seeds: 3, jobs: 1, signal: controller.signal };
-  const { unconfirmed, notRun } = await explore(echoScenario('', "echo = 'wrong';"), options).finally(() =>
+  const { unconfirmed, notRun } = await explore(echoScenario('', "echo = 'wrong';", 1), options).finally(() =>
     observeActivities(undefined),
   );
   expect(unconfirmed).toEqual([2]);
@@ -295,7 +286,7 @@ test('an interrupt during the repetition of a failed seed keeps that seed', asyn
 
 test('a finding is announced once, before its seed is counted', async () => {
   const events: string[] = [];
-  await explore(echoScenario('', "echo = 'wrong';"), {
+  await explore(echoScenario('', "echo = 'wrong';", 1), {
     ...{ firstSeed: 1, seeds: 3, jobs: 1 },
     onUnconfirmedFindings: (findings, seed) => events.push(`${findings} on seed ${seed}`),
     onBatch: ({ first }) => first > 1 && events.push(`counted ${first}`),

@@ -21,7 +21,10 @@ function searchSpaceOf(system: System, mutant?: string): ScenarioSpace {
 
 const seedsUpTo = (count: number) => Array.from({ length: count }, (_, i) => i + 1);
 
-describe.each(Object.values(SYSTEMS).filter(({ program }) => program !== undefined))('$name', (system) => {
+// The pilot of paxos-bank is costly, and much like that of shard-bank. The campaign `generated` has both.
+const GENERATED_SYSTEMS = Object.values(SYSTEMS).filter(({ name, program }) => program && name !== 'paxos-bank');
+
+describe.each(GENERATED_SYSTEMS)('$name', (system) => {
   let space: ScenarioSpace;
   beforeAll(() => {
     space = searchSpaceOf(system);

@@ -1,10 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { killCliProcesses, startCliProcess } from '../../../../test/support/cli/cli-process.js';
 import { runCli } from '../../../../test/support/cli/run-cli.js';
-import { testUnlessMissing } from '../../../../test/support/external-programs.js';
-import { MISSING_NATS_SERVER, startJetStream } from '../../../../test/support/nats/jetstream.js';
 import { useSharedWorkers } from '../../../../test/support/shared-workers.js';
 import { splitCommand } from '../../../app/split-command.js';
 import { discardPooledProcesses } from '../../simulators/lockstep/pool.js';
@@ -14,7 +11,6 @@ useSharedWorkers();
 const root = mkdtempSync(join(tmpdir(), 'touchstone-explore-system-'));
 const newFolder = () => mkdtempSync(join(root, 'out-'));
 afterAll(() => {
-  killCliProcesses();
   discardPooledProcesses();
   rmSync(root, { recursive: true, maxRetries: 3 });
 });
@@ -43,11 +39,6 @@ async function explore(...args: string[]) {
 
 const BUGGY = ['echo', '--generate', '--node', wrongWith(5), '--no-shrink'];
 
-/** What must not depend on where the seeds ran. */
-function resultOf({ code, runs, violated, behaviours, reached, covered }: Awaited<ReturnType<typeof explore>>) {
-  return { code, runs, seeds: violated[0].seeds, behaviours, reached, covered };
-}
-
 /** The lowest seed that draws five nodes. */
 const LOWEST_FAILING = 8;
 /** Three seeds, of which the second fails. A seed that runs in processes costs seconds. */
@@ -67,17 +58,6 @@ test('stops at the lowest failing seed, and the printed command repeats its hist
   expect(readFileSync(JSON.parse(rerun.out).runs[0].history, 'utf8')).toBe(readFileSync(failure.histories[0], 'utf8'));
 });
 
-testUnlessMissing(MISSING_NATS_SERVER)('a worker generates the same scenarios', async () => {
-  const servers = await startJetStream();
-  try {
-    startCliProcess(['worker', servers.url, '--jobs', '1', '--node', wrongWith(5)]);
-    expect(resultOf(await explore(...BUGGY, ...seeds, '--workers', servers.url))).toEqual(resultOf(single));
-  } finally {
-    killCliProcesses();
-    await servers.stop();
-  }
-});
-
 test('the library takes a system, and shrinks by default', async () => {
   const options = { generate: true, firstSeed: LOWEST_FAILING, jobs: 1, out: newFolder() };
   // The pilot run is cheaper to shrink.
@@ -85,12 +65,6 @@ test('the library takes a system, and shrinks by default', async () => {
     asExpected: false,
     shrunk: [{ operations: 1 }],
   });
-});
-
-test('reports a failure of the pilot run like any other', async () => {
-  const report = await explore('echo', '--generate', '--node', wrongWith(3), '--no-shrink');
-  expect(report).toMatchObject({ code: 1, runs: 1, scenario: expect.stringContaining('pilot') });
-  expect(report.violated[0].histories).toHaveLength(1);
 });
 
 test('a name that matches one scenario still means that scenario', async () => {

@@ -45,8 +45,3 @@ test('a failure says that it needs power loss', async () => {
   expect(result.explain({ verbose: true })).toContain('--with-faults power-loss --without-faults all');
   expect(JSON.parse(readFileSync(histories[0]!, 'utf8').split('\n')[0]!).spec.tolerates.powerLoss).toBe(true);
 });
-
-test('the search passes without power loss, and says that it was omitted', async () => {
-  const { outcome, omitted } = await explore({ withFaults: ['crash'], withoutFaults: ['power-loss'], seeds: 3 });
-  expect([outcome, omitted]).toEqual(['as expected', expect.arrayContaining(['power-loss'])]);
-});

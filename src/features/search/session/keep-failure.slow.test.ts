@@ -38,7 +38,18 @@ function runCopy(rule: string, nearby: number) {
 beforeAll(() => {
   const first = join(root, 'first');
   cpSync(TESTDATA, first, { recursive: true });
-  const flags = ['--node', 'node jobs.cjs', '--seeds', '1', '--first-seed', '1', '--save-failures', 'failures'];
+  const flags = [
+    '--node',
+    'node jobs.cjs',
+    '--seeds',
+    '1',
+    '--first-seed',
+    '1',
+    '--jobs',
+    '1',
+    '--save-failures',
+    'failures',
+  ];
   const { stdout } = touchstone(first, 'explore', 'late-lease.yaml', ...flags);
   renameSync(first, project);
   const [name] = readdirSync(failures);

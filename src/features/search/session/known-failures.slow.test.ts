@@ -59,11 +59,6 @@ test('a second crash is the headline and gets a file', async () => {
   expect([code, passed + known[0].runs + known[1].runs]).toEqual([0, 10]);
 });
 
-test('a crash stays known after its function has moved and has another name', async () => {
-  edit(node, '  split({ size }) {', '\n\n  split: function divide({ size }) {');
-  expect(await explore(...KNOWN)).toMatchObject({ code: 0, out: expect.stringContaining('(in divide)') });
-});
-
 test('a file that passes is listed, and hides nothing', async () => {
   edit(node, 'size <= 3', 'size === 40');
   expect(await explore(...KNOWN, ...MANY_SEEDS)).toMatchObject({

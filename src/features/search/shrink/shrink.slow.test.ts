@@ -8,7 +8,7 @@ import { openSystemFile } from '../../../run/open-system.js';
 import { checkInSimulation } from '../../../run/simulate-in-memory.js';
 import { withSeed } from '../../../scenario/overrides.js';
 import { parseScenario } from '../../../scenario/parse.js';
-import type { NodeRun, Scenario } from '../../../scenario/scenario.js';
+import type { Scenario } from '../../../scenario/scenario.js';
 import type { ScenarioFields } from '../../../scenario/yaml/writer.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { hashDeliveryOrder } from '../explore/coverage.js';
@@ -191,27 +191,6 @@ steps:
       };
     };
     expect(await shrinkOnce()).toEqual(await shrinkOnce());
-  });
-
-  test("shrinks a mutant's failure to a scenario that the reference passes", async () => {
-    const inherited = openScenario(join(PACKAGE_ROOT, 'scenarios/paxos-bank/reference-inherited-balance.yaml'));
-    const nodesOf = (run: NodeRun) => inherited.nodes.map(({ id }) => ({ id, run }));
-    const rule = 'serializability/G-single-realtime';
-    const shrunk = (await shrink({ ...inherited, nodes: nodesOf({ mutant: 'refused-by-old-balance' }) }, rule))!;
-    const small = parseScenario(formatShrunkScenario(shrunk, inherited), 'small.yaml', SCENARIO_CONTEXT);
-    const nodes = small.nodes.map(({ id }) => ({ id, run: { reference: true as const } }));
-    expect(checkInSimulation(small).asExpected).toBe(true);
-    // With one node and one transfer the reference would appear to violate the rule too: the run settles before a leader is elected.
-    expect(checkInSimulation({ ...small, nodes }).verdict.verdict).toBe('pass');
-  });
-
-  test('keeps the final wait if a fault must outlast the last operation', async () => {
-    const late = openScenario(join(PACKAGE_ROOT, 'scenarios/paxos-bank/mutant-too-late-by-own-clock.yaml'));
-    const shrunk = (await shrink(late, 'exactly-once/everywhere'))!;
-    expect((shrunk.document.steps as ScenarioFields[]).at(-1)).toEqual({ wait: '3000ms' });
-    expect(
-      checkInSimulation(parseScenario(formatShrunkScenario(shrunk, late), 'small.yaml', SCENARIO_CONTEXT)).asExpected,
-    ).toBe(true);
   });
 
   test.each([

@@ -1,7 +1,7 @@
 import { appendFileSync, cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type CliProcess, killCliProcesses, startCliProcess } from '../../../../test/support/cli/cli-process.js';
+import { killCliProcesses, startCliProcess } from '../../../../test/support/cli/cli-process.js';
 import { runCli } from '../../../../test/support/cli/run-cli.js';
 import { testUnlessMissing } from '../../../../test/support/external-programs.js';
 import { type JetStreamServers, MISSING_NATS_SERVER, startJetStream } from '../../../../test/support/nats/jetstream.js';
@@ -73,7 +73,7 @@ async function conform(...flags: string[]) {
     `${here}/lock.yaml`,
     '--sim',
     '--seeds',
-    '2',
+    '1',
     '--first',
     '4',
     '--no-shrink',
@@ -120,10 +120,10 @@ testOnServer('a node that fails only on the worker gets no verdict', async () =>
   expect(text).not.toMatch(/not deterministic|FAIL/);
 });
 
-async function explore(node: string, onErr?: (text: string) => void) {
+async function explore(node: string) {
   const flags = ['--seeds', '3', '--first-seed', '1', '--shrink', '--out', mkdtempSync(join(root, 'out-'))];
   const args = ['explore', `${here}/scenarios/small.yaml`, ...withNode(node), ...flags];
-  return runCli([...args, '--workers', (await startCluster()).url], onErr && { err: onErr });
+  return runCli([...args, '--workers', (await startCluster()).url]);
 }
 
 testOnServer('explore does not count a failure that only a worker saw', async () => {
@@ -131,21 +131,6 @@ testOnServer('explore does not count a failure that only a worker saw', async ()
   const text = out.replace(/\s+/g, ' ');
   expect([code, text]).toEqual([3, expect.stringMatching(/seed 2: seed 2 failed on worker nodep, .*no package mydep/)]);
   expect(readFileSync(/history is in (\S+)/.exec(text)![1]!, 'utf8')).toContain('no package mydep');
-});
-
-testOnServer('a worker that cannot reproduce the first seed leaves all seeds to a healthy one', async () => {
-  const { url } = await startCluster();
-  const flags = ['--jobs', '1', '--system', `${there}/lock.yaml`, '--node', `node ${there}/machine.mjs`];
-  let err = '';
-  let healthy: CliProcess | undefined;
-  const { code, out } = await explore('machine.mjs', (text) => {
-    err += text;
-    if (err.includes('refuses')) healthy ??= startCliProcess(['worker', url, ...flags]);
-  });
-  healthy?.child.kill('SIGINT');
-  await healthy?.ended;
-  expect([code, out]).toEqual([0, expect.stringContaining('pass on 3 of 3 seeds')]);
-  expect(err.replace(/\s+/g, ' ')).toMatch(/Worker nodep refuses the job: seed 1 runs differently .*no package mydep/);
 });
 
 testOnServer('a job that every worker refuses does not pass and writes no baseline', async () => {

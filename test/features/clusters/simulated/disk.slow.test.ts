@@ -111,7 +111,7 @@ for (const [name, style, scenario, expected] of CASES)
   testNatively(name, async () => expect(await run(systemOf(style), scenario)).toMatch(expected));
 
 // The campaign `power-losses` runs every correct style, and real stores.
-for (const style of ['append', 'commit', 'rename', 'mmap', 'aio'])
+for (const style of ['commit', 'rename', 'mmap'])
   testNatively(`a correct log passes many power losses: ${style}`, async () => {
     expect(await run(systemOf(style), manyPowerLosses(true))).toMatch(/^PASS/);
   });

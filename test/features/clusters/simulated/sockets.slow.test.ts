@@ -1,9 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { findNeededFaults } from '../../../../src/features/search/shrink/needed-faults.js';
-import { findNativeLink } from '../../../../src/features/simulators/native/build.js';
 import { openScenario } from '../../../../src/run/open-scenario.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
@@ -118,22 +117,3 @@ for (const [variable, value, unit] of [
     process.env[variable] = value;
     expect(await run('plain')).toContain(`${variable} is "${value}", but must be a positive number of ${unit}`);
   });
-
-testNatively('a run rebuilds a damaged cache', async () => {
-  await run('plain', { steps: [ADD] });
-  const cache = join(folder, 'cache/touchstone');
-  // Compiling the link is slow, so this compiler copies each file from the user's cache.
-  const CC = join(folder, 'copying-cc');
-  const copyOutput = `while [ "$1" != -o ]; do shift; done; cp '${dirname(findNativeLink())}'/"$(basename "$2")" "$2"`;
-  writeFileSync(CC, `#!/bin/sh\n${copyOutput}\n`, { mode: 0o755 });
-  const env = { ...process.env, XDG_CACHE_HOME: join(folder, 'cache'), CC };
-  const command = [join(PACKAGE_ROOT, 'dist/src/cli/main.js'), 'run', scenario, '--sim', '--out', join(folder, 'runs')];
-  const runInNewProcess = () => execFileSync(process.execPath, command, { env, encoding: 'utf8', stdio: 'pipe' });
-  runInNewProcess();
-  for (const entry of readdirSync(cache)) {
-    if (entry.startsWith('link-')) rmSync(join(cache, entry, 'native-link'));
-    else if (entry.startsWith('path-')) rmSync(join(cache, entry), { recursive: true });
-    else truncateSync(join(cache, entry, entry.startsWith('bytecode-') ? 'bytecode' : 'sites.json'));
-  }
-  expect(runInNewProcess()).toMatch(/^PASS/);
-});

@@ -137,7 +137,6 @@ const VARIATIONS: Case[] = [
       ['clock-lines/own.yaml', 'mode: own', `mode: ${mode}`],
     ],
   ),
-  ['read-your-writes in a search whose second seed has several writers', BRANCHES, /^AS EXPECTED/],
   [
     'branches that reply before they propagate',
     BRANCHES,

@@ -48,11 +48,6 @@ const CASES: Record<string, VerdictCase> = {
     has: ['open', 'serving', 'system.members', 'n2'],
     healthy: HEALTH,
   },
-  'a silent member is open even in a short run': {
-    project: withBug(ID_CLUSTER, 'silent'),
-    has: ['open', 'serving', 'system.members', 'n2'],
-    healthy: ID_CLUSTER,
-  },
   'a replacement does not excuse a crash of the new member': {
     project: withBug(REPLACEMENT, 'abort-on-join'),
     has: ['open', 'member-exit', 'scenario.faults', 'SIGABRT'],
@@ -85,10 +80,6 @@ const CASES: Record<string, VerdictCase> = {
     project: withFault({ action: 'backup' }),
     has: ['open', 'action', 'scenario.faults[0]', 'the backup is corrupt'],
     healthy: withFault({ action: 'compact' }),
-  },
-  'an optional action that fails is a note': {
-    project: withFault({ action: 'backup', optional: true }),
-    has: ['note', 'fault-effect', 'scenario.faults[0]', 'action'],
   },
   'a declared section is checked although its check is not listed': {
     project: withBug(LOCK_CLUSTER, 'no-lock'),

@@ -193,12 +193,12 @@ describe('counters, reads and mixed values', () => {
     expectVerdict('fail', service, RACE);
   });
 
-  test.each(['hex', 'nanoid'] as const)('a lost update in memory fails beside a reference in %s', (alphabet) => {
+  test('a lost update in memory fails beside a random reference', () => {
     for (const random of SEEDS.map(createRandom)) {
       const changeBy = (amount: number, counter: string) =>
         function* ({ memory }: FakeMember) {
           const balance = (memory.balance ?? 1000) + amount;
-          yield* setText('balance', `${balance} ref ${generateText(random, ALPHABETS[alphabet], 21)}`);
+          yield* setText('balance', `${balance} ref ${generateText(random, ALPHABETS.nanoid, 21)}`);
           memory.balance = balance;
           yield* add(counter, 1);
         };

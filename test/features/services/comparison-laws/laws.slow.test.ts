@@ -7,10 +7,10 @@ import {
   selectVariant,
 } from '../../../support/fake-service/laws.js';
 
-// Each law is tried on a third of the services. A service gets every variant of a law to which it is sensitive, and otherwise one.
+// Each law is tried on a ninth of the services. A service gets every variant of a law to which it is sensitive, and otherwise one.
 // The campaign `comparison-laws` combines the laws, for all services.
 
-const SHARES = 3;
+const SHARES = 9;
 
 type SeedChoice = (service: CatalogService) => number[];
 

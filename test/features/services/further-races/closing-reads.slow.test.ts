@@ -1,10 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runCli } from '../../../support/cli/run-cli.js';
+import { skipConfirmations } from '../../../support/run/skip-confirmations.js';
 import { TESTDATA, useServiceRuns } from './run-service.js';
 
 // Harm that shows only if the right replica is read at the end.
 
+skipConfirmations();
 const { createScratchFolder, testWithServers, writeSystemFile } = useServiceRuns();
 
 const WALLETS: [string, env: object, code: number, report: RegExp][] = [

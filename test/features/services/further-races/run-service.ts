@@ -7,6 +7,7 @@ import { discardPooledProcesses } from '../../../../src/features/simulators/lock
 import { openSystemFile } from '../../../../src/run/open-system.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
+import { withoutRepetitions } from '../../../support/examples/compared-services.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
 
@@ -34,16 +35,8 @@ export function useServiceRuns() {
   }
 
   function conformWith(system: object, flags: readonly string[]) {
-    return runCli([
-      'conform',
-      writeSystemFile(system),
-      ...flags,
-      '--verbose',
-      '--jobs',
-      '1',
-      '--out',
-      createScratchFolder(),
-    ]);
+    const args = ['conform', writeSystemFile(system), ...flags, '--verbose', '--jobs', '1'];
+    return withoutRepetitions(() => runCli([...args, '--out', createScratchFolder()]));
   }
 
   return { createScratchFolder, writeSystemFile, testWithServers, conformWith };

@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { runCli } from '../../../support/cli/run-cli.js';
+import { withoutRepetitions } from '../../../support/examples/compared-services.js';
 import { listFindings, TESTDATA, useServiceRuns } from './run-service.js';
 
 // Two users want one seat. The server exits if a request has another user's ticket.
@@ -44,5 +45,5 @@ testIfInstalled('a seat that is granted to both fails, as do its kept failure an
   const [history] = output.out.match(/\S+history\.jsonl/)!;
   expect(await runCli(['check', history])).toMatchObject({ code: 1, out: expect.stringContaining('book by bob') });
   const kept = join(failures, readdirSync(failures)[0]);
-  expect((await runCli(['run', kept, '--out', createScratchFolder()])).code).toBe(1);
+  expect((await withoutRepetitions(() => runCli(['run', kept, '--out', createScratchFolder()]))).code).toBe(1);
 });

@@ -23,22 +23,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const conform = (service: string, ...flags: string[]) =>
   runCli(['conform', systemOf(service), '--verbose', '--jobs', '1', '--no-shrink', '--out', folder, ...flags]);
 
-/** Returns the file of each title in a service's suite. */
-async function derive(service: string, ...flags: string[]) {
-  const { system, derived } = JSON.parse((await conform(service, '--first', '1', '--json', ...flags)).out).conformance;
-  const files: string[] = derived.scenarios.map((name: string) => join(folder, `${system}-suite`, `${name}.yaml`));
-  const byTitle = new Map(files.map((file) => [/^scenario: "?(.*?)"?$/m.exec(readFileSync(file, 'utf8'))![1], file]));
-  expect(byTitle.size).toBe(files.length);
-  return byTitle;
-}
-
 const run = (file: string) => runCli(['run', file, '--sim', '--out', folder]);
-
-testService('hold')('a hold finds a lost update', async () => {
-  const byTitle = await derive('hold', '--sim');
-  const held = await run(byTitle.get('buy and top-up at once: buy is held at SET credit')!);
-  expect(held.out).toMatch(/^FAIL +rules\/.*hold of SET credit.*INCRBY credit 10.*hold of SET credit ends/s);
-});
 
 testService('hold')('a hold ends with the other operation, or at its limit if that is blocked', async () => {
   async function measureHold(locks: boolean) {

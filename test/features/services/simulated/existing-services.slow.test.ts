@@ -1,22 +1,20 @@
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { clusterOf } from '../../../../src/features/clusters/adapter/api/members.js';
 import { findMissingServer } from '../../../../src/features/clusters/members/requirements.js';
-import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
-import { findNativeLink } from '../../../../src/features/simulators/native/build.js';
 import { openSystemFile } from '../../../../src/run/open-system.js';
-import { compiledEntry, PACKAGE_ROOT } from '../../../../src/support/package-root.js';
+import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
 import { runCli } from '../../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../../support/external-programs.js';
 import { probeNativeLink } from '../../../support/native-link.js';
+import { skipConfirmations } from '../../../support/run/skip-confirmations.js';
 
 const DATA = join(PACKAGE_ROOT, 'test/features/clusters/simulated/testdata');
 const SERVICE = join(DATA, 'existing-service/system.yaml');
 const testService = testUnlessMissing(probeNativeLink(), findMissingServer(clusterOf(openSystemFile(SERVICE))!));
 const folder = mkdtempSync(join(tmpdir(), 'existing-services-'));
-afterAll(discardPooledProcesses);
+skipConfirmations();
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 function write(name: string, content: object | string): string {
@@ -42,37 +40,6 @@ for (const [host, addresses] of [
   });
 
 const IDLE = 'exec sleep 1000';
-
-testService('a kept database gives the same history, until a file that the schema includes changes', async () => {
-  const included = write('included.sql', 'CREATE TABLE t AS SELECT random(), now();');
-  const adapter = write('adapter.mjs', 'export default { open() {}, invoke: async () => ({}) };');
-  const db = { use: 'postgres', schema: write('schema.sql', `\\i ${included}`) };
-  const command = `psql "$DATABASE_URL" -c 'TABLE t' && ${IDLE}`;
-  const migrate = `psql "$DATABASE_URL" -c 'INSERT INTO t SELECT random(), now()'`;
-  const members = { count: 1, command, migrate, ready: '2 rows', groups: { db } };
-  const system = write('system.yaml', { name: 'service', adapter, operations: { ask: {} }, members });
-  const scenario = write('scenario.yaml', { system, steps: ['ask'] });
-  const cache = mkdtempSync(join(folder, 'cache-'));
-  const env = { ...process.env, XDG_CACHE_HOME: cache, TOUCHSTONE_NATIVE_LINK: dirname(findNativeLink()) };
-  // Only a process of its own can have another cache.
-  function simulate() {
-    const out = mkdtempSync(join(folder, 'out-'));
-    const args = [compiledEntry('src/cli/main.ts'), 'run', scenario, '--sim', '--seed', '1', '--out', out];
-    const { stdout } = spawnSync(process.execPath, args, { env, encoding: 'utf8' });
-    const names = readdirSync(out, { recursive: true, encoding: 'utf8' }).filter((name) => /\.(jsonl|log)$/.test(name));
-    return { stdout, files: names.sort().map((name) => readFileSync(join(out, name), 'latin1')) };
-  }
-  const root = join(cache, 'touchstone', 'installations');
-  const listWriteTimes = () => readdirSync(root).map((name) => statSync(join(root, name, 'install')).mtimeMs);
-  const { files } = simulate();
-  expect(files.join()).toMatch(/random=0\.\d+/);
-  const writeTimes = listWriteTimes();
-  expect(writeTimes).toHaveLength(2);
-  expect(simulate().files).toEqual(files);
-  expect(listWriteTimes()).toEqual(writeTimes);
-  writeFileSync(included, 'CREATE NOVELTY;');
-  expect(simulate().stdout).toMatch(/^BROKEN .*NOVELTY/s);
-});
 
 const groups = { db: { command: `echo up; ${IDLE}`, ready: 'up', url: 'db' } };
 const connect = (address: string) => `bash -c ': </dev/tcp/${address}'`;

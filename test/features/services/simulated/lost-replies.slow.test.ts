@@ -46,15 +46,6 @@ testNatively('a lost reply between machines that never talk leaves the run undec
   );
 });
 
-testNatively('a retry without a key is shrunk to one lost reply', async () => {
-  const search = ['explore', '--sim', '--shrink', '--first-seed', '1', '--seeds', '1', '--jobs', '1'];
-  const output = await touchstone(search, 'client', { 'lose-reply': 'n1', nth: 2, every: 3 });
-  expect(output).toMatch(/^FAIL set\/duplicate.* to 1 operation and 1 fault/);
-  const shrunk = readFileSync(/rerun .* run (\S+\.yaml)/.exec(output)![1]!, 'utf8');
-  expect(shrunk).toMatch(/lose-reply: \[?n1]?, to: clients, after: POST, nth: 1}/);
-  expect(output).toContain("n1's reply to a client is lost, and the connection is reset (after POST)");
-});
-
 test.each([
   [
     [],

@@ -1,11 +1,9 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { statSync } from 'node:fs';
-import { rowsOfKind } from '../../../../checkers/evidence/events/event-index.js';
 import type { ComparisonSummary } from '../../../../src/features/services/report/comparison.js';
-import { readHistoryFile } from '../../../../src/history/io/read.js';
 import { WORK_CHANNEL, type WorkEvent } from '../../../../src/support/work-channel.js';
 import { runCli } from '../../../support/cli/run-cli.js';
-import { QUOTES, useServices } from '../../../support/examples/compared-services.js';
+import { QUOTES, useServices, withoutRepetitions } from '../../../support/examples/compared-services.js';
 
 // Starts and crashes are what makes the suite of a real application slow, so these tests count them.
 
@@ -44,16 +42,10 @@ async function conformWith(system: string, ...flags: string[]) {
   ]);
   unsubscribe(WORK_CHANNEL, noteWork);
   const { runs, conformance }: Output = JSON.parse(result.out);
-  const crashes = runs.flatMap(({ scenario, history }) => {
-    const log = readHistoryFile(history);
-    const tests = Array.from(rowsOfKind(log, 'run', 'trial'), (row) => Object(log.body(row).test).name ?? '');
-    return tests.filter((name) => name.startsWith('crash')).map((name) => `${scenario}: ${name}`);
-  });
   return {
     code: result.code,
     work: work.join(' '),
     text: result.out + result.err,
-    crashes,
     titles: runs.map(({ scenario }) => scenario),
     findings: conformance.comparison.findings.map(({ cause, subject, paths }) => `${cause} ${subject} in ${paths}`),
     ended: runs
@@ -63,17 +55,8 @@ async function conformWith(system: string, ...flags: string[]) {
   };
 }
 
-testWith(QUOTES)('updates with one write share one crash, which follows all races', async () => {
-  const { code, crashes, titles, work } = await conform('correct');
-  // The first race runs after one start, before the search for further states and limits. No scenario runs twice.
-  expect(work).toBe('tracing start races repetition start races tracing races faults start');
-  expect(titles).toEqual([...new Set(titles)]);
-  expect([code, crashes]).toEqual([0, ['compare rate + fault: crash at the reply to POST /rate']]);
-  expect(titles.filter((title) => title.endsWith('fault'))).toEqual([titles.at(-1)]);
-});
-
 testWith(QUOTES)('an update with two writes gets its own crashes', async () => {
-  const { code, findings } = await conform('torn', 'fault');
+  const { code, findings } = await withoutRepetitions(() => conform('torn', 'fault'));
   expect([code, findings]).toEqual([1, [expect.stringMatching(/^1 quote \+ fault in /)]]);
 });
 
@@ -92,7 +75,7 @@ testWith(QUOTES)('each cause is confirmed once, and its further pairs run last',
 });
 
 testWith(QUOTES)('--for ends the tracing too, and lists what that leaves out', async () => {
-  const { code, titles, text } = await conformWith(QUOTES, '--for', '1ms');
+  const { code, titles, text } = await withoutRepetitions(() => conformWith(QUOTES, '--for', '1ms'));
   expect([code, titles]).toEqual([0, ['compare price + price']]);
   expect(text).toMatch(/"derived-compare-rate-rate",\s*"reason": "for"/);
   expect(text).toContain('the search for them would have used up --for');

@@ -24,11 +24,3 @@ testService('the http-service template goes from init to a found bug and a kept 
   expect(await runCommands(commands, home, shell)).toBe(project);
   expect(await shell('npx tsc --noEmit', project)).toMatchObject({ code: 0 });
 });
-
-// The template's other tests search, which is too costly here.
-const TEST_EXAMPLE = 'npm test -- --runInBand -t race-and-outages';
-
-testService('its example passes after the fix', async () => {
-  await shell("perl -pi -e 's/LOCK = true/LOCK = false/' src/bugs.ts", project);
-  expect(await shell(TEST_EXAMPLE, project)).toMatchObject({ code: 0, err: expect.stringContaining('1 passed') });
-});

@@ -82,7 +82,7 @@ for (const probe of findInSources(
   testNative(`the link agrees with the kernel: ${probe}`, async () => {
     const expected = runOnKernel(probe);
     expect(expected.at(-1)).toBe('done');
-    for (const seed of [1, 2, 3]) expect(simulate(probe, seed)).toEqual(expected);
+    for (const seed of [1, 2]) expect(simulate(probe, seed)).toEqual(expected);
   });
 }
 

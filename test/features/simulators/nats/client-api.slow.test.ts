@@ -26,6 +26,8 @@ function isRefused(name: string, print: () => string[]): boolean {
   }
 }
 
+const REFUSED_BY_NATS_3 = new Set(readFileSync(join(TESTDATA, 'refused-nats-3.txt'), 'utf8').split(/\s+/));
+
 const formatRefused = (owner: string, names: string[]) => `${owner}: ${names.sort().join(' ')}`.trimEnd();
 
 describe.each([
@@ -82,8 +84,9 @@ describe.each([
       expect(statements.size).toBeGreaterThan(1);
       const refused: string[] = new RegExp(`^${type}:(.*)`, 'm').exec(record)![1]!.match(/\w+/g) ?? [];
       expect([...statements.keys()]).toEqual(expect.arrayContaining(refused));
-      // A refusal ends the process, so each needs a run of its own.
-      for (const name of refused) expect(isRefused(name, () => run(statements.get(name)!))).toBe(true);
+      // A refusal ends the process, so each needs a run of its own. The clients share their stand-in, and so most refusals.
+      for (const name of refused.filter((one) => golden === 'nats-3' || !REFUSED_BY_NATS_3.has(one)))
+        expect(isRefused(name, () => run(statements.get(name)!))).toBe(true);
       const supported = [...statements].filter(([name]) => !refused.includes(name));
       expect(run(supported.map(([, statement]) => statement).join('\n'))).toEqual(['has']);
     }
@@ -103,8 +106,8 @@ describe('nats-py', () => {
       // A member that only the stand-in has would let a node pass that fails on a broker.
       if (!owner.startsWith('nats')) expect(names).toEqual(expect.arrayContaining(standIn.members[owner]!));
       const missing = names.filter((name) => !standIn.members[owner]!.includes(name));
-      // A refusal ends the process, so two names stand for the rest.
-      for (const name of missing.slice(0, 2)) expect(isRefused(name, run(`OWNERS['${owner}'].${name}`))).toBe(true);
+      // A refusal ends the process, so one name stands for the rest.
+      for (const name of missing.slice(0, 1)) expect(isRefused(name, run(`OWNERS['${owner}'].${name}`))).toBe(true);
       return formatRefused(owner, missing);
     });
 

@@ -3,10 +3,11 @@
  *
  * Each file in testdata/nodes is a node, which asserts what it expects of its client. Its first comments may state:
  *
- *     Fails: TEXT      Every host reports a violation with this text. Otherwise the node must pass.
- *     Broken: TEXT     Every host aborts the run with this text.
- *     Refused: TEXT    The portable simulator refuses it with this text, so the native one decides. Otherwise it must stay portable.
- *     Only: PACKAGE    It runs only with this JavaScript client.
+ *     Fails: TEXT        Every host reports a violation with this text. Otherwise the node must pass.
+ *     Broken: TEXT       Every host aborts the run with this text.
+ *     Refused: TEXT      The portable simulator refuses it with this text, so the native one decides. Otherwise it must stay portable.
+ *     Unsupported: TEXT  The same refusal, but no other host runs it. They would test only the real client, or repeat another node.
+ *     Only: PACKAGE      It runs only with this JavaScript client.
  *
  * A refused node uses its real client in the native simulator, so it needs no broker to confirm it, except for `ON_BOTH_BROKERS`.
  */
@@ -33,7 +34,7 @@ const READ = { client: 'c1', at: 'n1', do: { balance: {} } };
 
 async function expectSameVerdict(
   command: string[],
-  { fails, refused, aborts }: Record<string, string | undefined>,
+  { fails, refused, unsupported, aborts }: Record<string, string | undefined>,
   brokers: string[],
 ) {
   const scenario = {
@@ -42,6 +43,8 @@ async function expectSameVerdict(
     steps: [READ, READ],
   };
   const program = { file: command[0]! };
+  if (unsupported !== undefined)
+    return expect(() => simulate(program, { scenario: { ...scenario, simulator: 'portable' } })).toThrow(unsupported);
   const summarize = (result: RunResult) => {
     const { violations, succeeded, broken } = summarizeStdioRun(result);
     const rules = [...new Set(violations.map((violation) => violation.split(':')[0]))];
@@ -69,13 +72,14 @@ async function expectSameVerdict(
 for (const [index, name] of readdirSync(join(TESTDATA, 'nodes')).entries()) {
   const file = join(TESTDATA, 'nodes', name);
   const source = readFileSync(file, 'utf8');
-  const [fails, refused, aborts, only] = ['Fails', 'Refused', 'Broken', 'Only'].map(
+  const [fails, refused, unsupported, aborts, only] = ['Fails', 'Refused', 'Unsupported', 'Broken', 'Only'].map(
     (key) => new RegExp(`^(?:#|//) ${key}: (.*)`, 'm').exec(source)?.[1],
   );
-  /** The pairs of client and broker alternate from node to node. */
+  const expected = { fails, refused, unsupported, aborts };
+  /** Only the first client gets a broker, which alternates from node to node. */
   function chooseBrokers(turn: number): string[] {
     if (ON_BOTH_BROKERS.includes(name)) return BROKERS;
-    return refused === undefined ? [BROKERS[(index + turn) % 2]!] : [];
+    return refused === undefined && turn === 0 ? [BROKERS[index % 2]!] : [];
   }
   if (name.endsWith('.py')) {
     const missing = source.includes('nats.client')
@@ -85,13 +89,13 @@ for (const [index, name] of readdirSync(join(TESTDATA, 'nodes')).entries()) {
       ...MISSING_HOSTS,
       ...probeLanguages('python'),
       ...missing,
-    )(name, () => expectSameVerdict([PYTHON, file], { fails, refused, aborts }, chooseBrokers(0)));
+    )(name, () => expectSameVerdict([PYTHON, file], expected, chooseBrokers(0)));
     continue;
   }
-  const clients = refused === undefined ? CLIENTS : [CLIENTS[index % 2]!];
+  const clients = (refused ?? unsupported) === undefined ? CLIENTS : [CLIENTS[index % 2]!];
   for (const [i, client] of (only === undefined ? clients : [only]).entries())
     testUnlessMissing(...MISSING_HOSTS)(`${name} with ${client}`, () =>
-      expectSameVerdict([process.execPath, file, client], { fails, refused, aborts }, chooseBrokers(i)),
+      expectSameVerdict([process.execPath, file, client], expected, chooseBrokers(i)),
     );
 }
 

@@ -1,5 +1,5 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { copyFileSync, readdirSync, readFileSync } from 'node:fs';
+import { extname, join } from 'node:path';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
 import { testWithLanguages } from '../../../support/examples/languages.js';
 import { printedLines } from '../../../support/examples/node-programs.js';
@@ -12,11 +12,12 @@ import {
   useStdioPrograms,
 } from '../../../support/examples/stdio-programs.js';
 
-const { simulate, runInRealTime } = useStdioPrograms();
+const { folder, simulate, runInRealTime } = useStdioPrograms();
 const PASSED = { violations: [], succeeded: STDIO_OPERATIONS, broken: undefined };
 const testPython = testWithLanguages('python without nats-py');
 
-const STYLES = readdirSync(join(STDIO_TESTDATA, 'styles'));
+/** Sorted by language, because the process of a style in Python is passed on. */
+const STYLES = readdirSync(join(STDIO_TESTDATA, 'styles')).sort((a, b) => extname(a).localeCompare(extname(b)));
 const REAL_TIME_STYLES = ['dev-stdout.py', 'dev-stdin.mjs', 'stale-lock-file.py', 'lease-by-file-time.mjs'];
 
 /**
@@ -44,13 +45,17 @@ describe('a correct node', () => {
       });
 
     testStyle(`${name} in the simulator`, async () => {
-      const run = () => summarizeStdioRun(simulate({ file }, { scenario, count: 1 }));
+      const sharesProcess = name.endsWith('.py') && refusal === undefined;
+      // Python's link reads the file again for each incarnation, so one pooled process serves all styles.
+      const program = { file: sharesProcess ? join(folder, 'style.py') : file };
+      if (sharesProcess) copyFileSync(file, program.file);
+      const run = () => summarizeStdioRun(simulate(program, { scenario, count: 1 }));
       try {
         // The second run reuses the processes of the first.
         if (refusal === undefined) expect([run(), run()]).toEqual([passed, passed]);
         else expect(run).toThrow(refusal);
       } finally {
-        discardPooledProcesses();
+        if (!sharesProcess) discardPooledProcesses();
       }
     });
   }

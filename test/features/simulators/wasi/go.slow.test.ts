@@ -1,6 +1,6 @@
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { writeShrunkScenario } from '../../../../src/features/search/shrink/scenario-file.js';
 import { shrink } from '../../../../src/features/search/shrink/shrink.js';
 import { discardPooledProcesses } from '../../../../src/features/simulators/lockstep/pool.js';
@@ -165,16 +165,4 @@ testGo("a program's digest is that of its module, which depends on the sources b
   const main = join(copy, 'cmd/node/main.go');
   writeFileSync(main, readFileSync(main, 'utf8').replace('total + delta', 'total - delta'));
   expect(digestIn(copy).files).not.toEqual(original.files);
-});
-
-testGo('maelstrom test takes the folder of a package', async () => {
-  const { PATH } = process.env;
-  if (GO.includes('/')) process.env.PATH = `${dirname(GO)}${delimiter}${PATH}`;
-  const flags = ['-w', 'g-counter', '--node-count', '1', '--time-limit', '2', '--sim', '--out', folder];
-  try {
-    const { code, err } = await runCli(['maelstrom', 'test', '--bin', join(MODULE, 'cmd/node'), ...flags, 'correct']);
-    expect([code, err]).toEqual([0, expect.stringContaining('for the simulator')]);
-  } finally {
-    process.env.PATH = PATH;
-  }
 });

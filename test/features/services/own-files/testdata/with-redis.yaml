@@ -1,5 +1,5 @@
 name: own-files
-operations: {deposit: {http: POST /deposit}, visit: {http: POST /visit}}
+operations: {deposit: {http: POST /deposit}}
 tolerates: {crashes: true, loss: false}
 limits: {patience: 1s}
 members:

@@ -1,4 +1,4 @@
-# Refused: uses nats.aio.client.DEFAULT_RECONNECT_TIME_WAIT of nats-py
+# Unsupported: uses nats.aio.client.DEFAULT_RECONNECT_TIME_WAIT of nats-py
 from nats_kit import *
 from nats.aio.client import DEFAULT_RECONNECT_TIME_WAIT
 

@@ -1,6 +1,5 @@
 // Only: @nats-io/transport-node
-// Refused: calls "subscribe" of a NATS connection without its object
-// Fails: exited unexpectedly
+// Unsupported: calls "subscribe" of a NATS connection without its object
 import { connect, IN } from '../nats-kit.mjs';
 
 const { subscribe } = await connect();

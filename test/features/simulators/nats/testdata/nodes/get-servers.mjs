@@ -1,5 +1,5 @@
 // Only: @nats-io/transport-node
-// Refused: uses "getServers" of a NATS connection
+// Unsupported: uses "getServers" of a NATS connection
 import assert from 'node:assert/strict';
 import { connect, serve } from '../nats-kit.mjs';
 

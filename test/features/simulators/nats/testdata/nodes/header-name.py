@@ -1,5 +1,4 @@
-# Refused: publishes the header 'my header'
-# Fails: BadHeaderError
+# Unsupported: publishes the header 'my header'
 from nats_kit import *
 
 async def main():

@@ -1,6 +1,5 @@
 // Only: nats
-// Refused: passes connect() the option "password"
-// Fails: exited unexpectedly
+// Unsupported: passes connect() the option "password"
 import { connect, LOGIN, serve } from '../nats-kit.mjs';
 
 await serve(await connect({ pass: undefined, password: LOGIN.pass }));

@@ -1,6 +1,4 @@
-# Refused: does not log in
-# Fails: Authorization Violation
-# Broken: The broker refused a login
+# Unsupported: does not log in
 from nats_kit import *
 
 async def main():

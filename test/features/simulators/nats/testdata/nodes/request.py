@@ -1,5 +1,4 @@
-# Refused: uses Client.request of nats-py
-# Fails: tried to subscribe to "_INBOX.
+# Unsupported: uses Client.request of nats-py
 from nats_kit import *
 
 async def main():

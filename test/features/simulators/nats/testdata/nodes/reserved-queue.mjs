@@ -1,6 +1,5 @@
 // Only: nats
-// Refused: passes subscribe() the option "queue" with an unusual value
-// Fails: tried to subscribe
+// Unsupported: passes subscribe() the option "queue" with an unusual value
 import { connect, IN, serve } from '../nats-kit.mjs';
 
 const nc = await connect();

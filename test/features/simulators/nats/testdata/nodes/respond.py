@@ -1,5 +1,4 @@
-# Refused: publishes to a NATS reply subject
-# Fails: Do not use NATS reply subjects
+# Unsupported: publishes to a NATS reply subject
 from nats_kit import *
 
 async def handle(nc, message):

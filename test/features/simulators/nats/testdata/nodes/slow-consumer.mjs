@@ -1,5 +1,5 @@
 // Only: @nats-io/transport-node
-// Refused: passes subscribe() the option "slow"
+// Unsupported: passes subscribe() the option "slow"
 import { connect, IN, serve } from '../nats-kit.mjs';
 
 const nc = await connect();

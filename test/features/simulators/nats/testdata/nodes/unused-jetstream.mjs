@@ -1,5 +1,5 @@
 // Only: nats
-// Refused: uses "jetstream" of a NATS connection
+// Unsupported: uses "jetstream" of a NATS connection
 import { connect, serve } from '../nats-kit.mjs';
 
 const nc = await connect();

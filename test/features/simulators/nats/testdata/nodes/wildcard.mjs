@@ -1,6 +1,5 @@
 // Only: @nats-io/transport-node
-// Refused: which is not TOUCHSTONE_IN
-// Fails: tried to subscribe
+// Unsupported: which is not TOUCHSTONE_IN
 import { connect, IN, serve } from '../nats-kit.mjs';
 
 const nc = await connect();

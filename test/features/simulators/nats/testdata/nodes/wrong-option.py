@@ -1,5 +1,4 @@
-# Refused: passes connect() the option 'reconnect'
-# Fails: TypeError
+# Unsupported: passes connect() the option 'reconnect'
 from nats_kit import *
 
 async def main():

@@ -6,14 +6,11 @@ const { MODE, PORT, REDIS_URL } = process.env;
 const connect = (options) => new (require('ioredis'))(REDIS_URL, { autoResendUnfulfilledCommands: false, ...options });
 const login = MODE === 'wrong-password' ? { username: 'app', password: 'wrong' } : {};
 const redis = REDIS_URL && connect({ ...login, maxRetriesPerRequest: 0 }).on('error', () => {});
-const writer = MODE === 'split-update' && connect();
 let total = 0;
 
 const modes = {
   atomic: () => redis.incrby('total', 5),
   'lost-update': async () => redis.set('total', Number(await redis.get('total')) + 5),
-  // A held write does not block the reads, which have their own connection.
-  'split-update': async () => writer.set('total', Number(await redis.get('total')) + 5),
   timer: () => void setTimeout(modes.atomic, 4000),
   'hangs-once': () => (++total === 2 ? modes.dead() : modes.atomic()),
   dead: () => new Promise(() => {}),
