@@ -36,7 +36,7 @@ export function linearizeWithModel(problem: ModelProblem): Findings {
     checkPartitions(partitions, findings, isLast ? timeLimit : undefined, steps);
     const found = findings.done(counts);
     if (found.unjudged!.length > 0) return isLast ? found : search(variant + 1);
-    return problem.noteAnytime(found, variant > 0);
+    return found.violations.length > 0 ? found : problem.noteAnytime(found, variant > 0);
   }
 
   const found = search(0);

@@ -57,20 +57,25 @@ function checkReads(problem: ModelProblem, { rule, counter, needsOwnWrites }: Re
   const known = [first];
   let usedAnytime = ordered.usedAnytime;
   let observations = 0;
+  let searches = 0;
   for (const read of tasks.filter(({ op }) => guarded.isRead(op))) {
     problem.allowWork(problem.steps);
     const own = needsOwnWrites ? first.findOwnUpdate(read) : undefined;
     if (needsOwnWrites && own === undefined) continue;
     if (own === undefined ? hasSeenUpdate(problem, read) : !first.fitsBefore(read, own)) observations++;
     if (known.some((prefixes) => prefixes.fits(read, own))) continue;
-    if (known.length > MAX_SEARCHES) return leaveOpen(TOO_MANY_ORDERS);
+    if (++searches > MAX_SEARCHES) return leaveOpen(TOO_MANY_ORDERS);
     const result = searchPrefix(problem, updates, read, own);
     if (result.is === 'undecided') return leaveOpen(result.doubt);
     if (result.is === 'refuted') {
       const doubt = auditModel(problem, tasks, result.failure) ?? findExcuse(problem, updates, read, own);
-      if (doubt !== undefined) return leaveOpen(doubt);
-      findings.violation(rule, ...explainRead(problem, updates, result.failure, own));
-      return findings.done({ [counter]: observations });
+      if (doubt === undefined) {
+        findings.violation(rule, ...explainRead(problem, updates, result.failure, own));
+        return findings.done({ [counter]: observations });
+      }
+      findings.unjudged(rule, doubt.reason, doubt.why, doubt.code);
+      observations++;
+      continue;
     }
     usedAnytime ||= result.usedAnytime;
     const length = result.order.findIndex(({ operation }) => operation === read.operation);

@@ -227,3 +227,12 @@ describe('a wallet', () => {
     expect(verdictOf([...timedOut, ...reads, ...call(1, 'balance', 6)], wallet)).toContain('the state was 0 or 5');
   });
 });
+
+test('a model with operations checks a log, whose values it gets as `value`', () => {
+  const model: Model<unknown[]> = {
+    init: () => [],
+    operations: { push: (values, { value }) => void values.push(value), pop: (values) => ({ value: values.pop() }) },
+  };
+  expect(verdictOf([...pushes, ...call(1, 'pop', 2)], model)).toBe('pass: ');
+  expect(verdictOf([...pushes, ...call(1, 'pop', 1)], model)).toContain('the model returns {"value": 2} in the state [1, 2]');
+});
