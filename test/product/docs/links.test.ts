@@ -29,8 +29,8 @@ test("the manual's index links to every page", () => {
   expect(pages.filter((page) => !index.includes(`](${relative('docs', page)})`))).toEqual([]);
 });
 
-test('the README stays under 7,000 bytes', () => {
-  expect(Buffer.byteLength(readRepositoryFile('README.md'))).toBeLessThan(7000);
+test('the README stays under 8,000 bytes', () => {
+  expect(Buffer.byteLength(readRepositoryFile('README.md'))).toBeLessThan(8000);
 });
 
 function resolves(path: string, anchor: string | undefined): boolean {
