@@ -12,16 +12,19 @@
  * Both are levels of the transactions engine, once no snapshot is tied to its client's session or to the time of its request.
  */
 
+import { withSupportingEdges } from '../engines/transactions/anomalies.js';
+import { createTransactionFormatter } from '../engines/transactions/formatter.js';
+import type { IsolationAnomaly } from '../engines/transactions/result.js';
 import { BANK_LEVEL_NAMES, BANK_LEVELS } from '../../src/history/bank-consistency.js';
 import { foldTransactions } from '../../src/history/fold-transactions.js';
 import type { Header } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
-import { declaresMeaning } from '../../src/history/meaning.js';
+import { declaresMeaning, ownNameAt } from '../../src/history/meaning.js';
 import { foldsTransactions } from '../../src/history/meaning-view.js';
 import { transactionsOf } from '../../src/history/transactions/from-history.js';
 import { MICRO_OP, type Transactions, TX_OUTCOME } from '../../src/history/transactions/model.js';
 import type { Checker, Findings, TimeBudget } from '../base/checker.js';
-import { createFindings, unsupportedFindings } from '../base/findings.js';
+import { createFindings, type Diagnosis, unsupportedFindings } from '../base/findings.js';
 import { createSearchBudget } from '../base/search-budget.js';
 import { checkKnownOrder } from '../engines/transactions/known-order/check.js';
 import { reportAnomaly } from '../engines/transactions/report-anomaly.js';
@@ -57,7 +60,7 @@ export function checkStoreSnapshots(view: History, checker: Checker, timeLimit?:
   const reported = areCuts && hasOneOrder === undefined ? createFindings(history) : findings;
   for (const anomaly of result.anomalies)
     reportAnomaly(anomaly, history, log, {
-      lazyViolation: (_, explain, describe) => reported.lazyViolation(RULE, explain, describe),
+      lazyViolation: (_, explain, describe) => reported.lazyViolation(RULE, () => nameSnapshot(explain(), anomaly, history, log), describe),
     });
   if (reported !== findings && result.anomalies.length > 0) {
     const why = `the snapshots fit no single order of the updates. That is a torn read if they have one order; then set "config: {consistency: serializable}", and otherwise "eventual". ${reported.done({}).violations[0].summary}`;
@@ -72,6 +75,17 @@ export function checkStoreSnapshots(view: History, checker: Checker, timeLimit?:
     ...findings.done({ snapshots: snapshots.filter((t) => uses[t].hasSeenWrite).length }),
     needs: { snapshots: 'a scan, or a transaction with several reads, that returns a written value' },
   };
+}
+
+/** The summary of a cycle may name only writers, so this adds the snapshot that has missed one of them. */
+function nameSnapshot([summary, ...steps]: Diagnosis, anomaly: IsolationAnomaly, history: History, log: Transactions): Diagnosis {
+  const format = createTransactionFormatter(history, log);
+  const edges = 'cycle' in anomaly ? withSupportingEdges(anomaly.cycle) : [];
+  const read = edges.map(({ type, by, shownBy }) => (type === 'rw' ? by?.[0] : shownBy)).find((op) => op !== undefined);
+  if (read === undefined || typeof summary !== 'string') return [summary, ...steps];
+  const reader = format.transactionOf(read);
+  const lead = `the reads of ${format.name(reader)} ("${ownNameAt(history, log.invoked[reader])}") fit no single point between updates`;
+  return [`${lead}: ${summary}`, ...steps];
 }
 
 /** Returns undefined if the store has several nodes and declares no level. */

@@ -1,7 +1,7 @@
 import type { Header } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { findLateSeen } from '../../src/history/late-seen.js';
-import { inCheckWords, withCheckFields, withOwnFields } from '../../src/history/meaning-view.js';
+import { inCheckWords, inCheckWordsByStep, withCheckFields, withOwnFields } from '../../src/history/meaning-view.js';
 import { readPendingWork } from '../../src/history/pending-work.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { joinWithAnd } from '../../src/support/text/format-text.js';
@@ -17,7 +17,7 @@ import { quotePrintedException } from '../evidence/members/member-output.js';
 import { finalReadsOf } from '../evidence/replicas/final-reads.js';
 import { checkOnSoundEvidence } from './bad-evidence.js';
 import { checkWithMapping } from './mapping/mapping.js';
-import { checkWithTransactionSteps } from './mapping/transaction-steps.js';
+import { checkWithTransactionSteps, readsFoldedSteps } from './mapping/transaction-steps.js';
 import { checkWithKnownUpdates } from './mapping/unknown-updates.js';
 import { checkWithMemberEvents } from './member-evidence.js';
 
@@ -31,7 +31,7 @@ export function runChecker(
   options: Record<string, unknown> = {},
   budget?: TimeBudget,
 ): Verdict {
-  const history = chooseView(checker, recorded);
+  const history = chooseView(checker, options, recorded);
   // Each layer keeps a system from being blamed for how its run was recorded. From the outside in, they turn members' events into
   // local events, keep malformed evidence from deciding, and allow for unknown updates, for unreadable steps of
   // transactions and for wrong names in the system file.
@@ -70,9 +70,10 @@ export function runChecker(
   };
 }
 
-function chooseView(checker: Checker, history: History): History {
+function chooseView(checker: Checker, options: Record<string, unknown>, history: History): History {
   if (checker.isCustom || checker.readsRecordedEvents || checker.readsOwnFields) return withOwnFields(history);
-  return checker.readsAnyOperation ? withCheckFields(history) : inCheckWords(history);
+  if (checker.readsAnyOperation) return withCheckFields(history);
+  return readsFoldedSteps(checker, options, history) ? inCheckWords(history) : inCheckWordsByStep(history);
 }
 
 interface Undecided {

@@ -36,6 +36,7 @@ import { readFieldPath, renameSchemaFields, toCheckFields } from './rename.js';
  * meanings, each view is the history itself.
  *
  * In a store with transactions, `inCheckWords` also shows each of them as one `txn` operation, so it numbers the operations differently.
+ * A checker that knows nothing of transactions gets `inCheckWordsByStep` instead.
  */
 
 type Fields = Record<string, unknown>;

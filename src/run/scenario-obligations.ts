@@ -84,7 +84,8 @@ function requireReferences(history: History, author: ScenarioAuthor): Obligation
   for (const row of rowsOfKind(history, 'run', 'unresolved')) {
     const { lacksPath, client, ...event } = history.body(row) as unknown as UnresolvedEvent;
     const from = generalize(event.from);
-    const isAsked = client === harnessOf(history.header) || (client !== undefined && author === 'user');
+    const isDerivedTransaction = from !== event.from && scenarioFieldsOf(history).generated === true;
+    const isAsked = client === harnessOf(history.header) || (client !== undefined && author === 'user' && !isDerivedTransaction);
     if (filled.has(from) && !isAsked) continue;
     const required = lacksPath || isAsked;
     const details = { required, isRootCause: required, isRequiredOnce: true, cause: 'chance' } as const;

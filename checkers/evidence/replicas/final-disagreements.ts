@@ -5,7 +5,6 @@
  * that sent the same request to a replica of its node.
  */
 
-import { FOLDED_MEANINGS } from '../../../src/history/fold-transactions.js';
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { declaresMeaning, inOwnWords, meaningOf } from '../../../src/history/meaning.js';
@@ -31,7 +30,9 @@ export interface FinalDisagreement {
   isLasting: boolean;
 }
 
-const STORE_READS = ['read', 'get'];
+const STORE_READS = ['read', 'get', 'scan'];
+/** The checks that read the harness's scans and transactions. */
+const SNAPSHOT_READERS = ['snapshot-consistency', 'serializability', 'linearizability'];
 
 /** The final reads of a user's system that no other built-in check interprets, and those of a store that must agree, with the number of pairs that were compared. */
 export const finalDisagreementsOf = oncePerHistory((history) => {
@@ -48,7 +49,7 @@ export const finalDisagreementsOf = oncePerHistory((history) => {
   const isUninterpreted = (i: number) => !isInterpreted(history, meaningAt(i));
   function stateOf(read: number): unknown {
     const state = comparableResultOf(history, read);
-    return isUninterpreted(read) ? state : (state.messages ?? state.value ?? null);
+    return isUninterpreted(read) ? state : (state.messages ?? state.value ?? state.values ?? null);
   }
   // The check of a store lets each replica choose whether an update in doubt took effect. Only this one makes them agree.
   const isListed = header.checks.some(({ name }) => name === 'replica-agreement');
@@ -111,8 +112,10 @@ const OTHER_READS: Readonly<Record<string, readonly string[]>> = {
 
 function isInterpreted({ header }: History, operation: string): boolean {
   if (isOpenBank(header) && (isReadOfAll(header.spec, operation) || operation === 'balance')) return true;
-  // A final read of one key is a transaction like any other.
-  if (declaresMeaning(header.spec, 'begin') && operation !== 'scan' && FOLDED_MEANINGS.includes(operation)) return true;
+  // In a store with transactions, a final read of one key has a `begin` and a `commit`.
+  if (['begin', 'commit', 'abort'].includes(operation) && declaresMeaning(header.spec, operation)) return true;
+  const isSnapshot = STORE_READS.includes(operation) && declaresMeaning(header.spec, operation === 'scan' ? 'scan' : 'begin');
+  if (isSnapshot && header.checks.some(({ name }) => SNAPSHOT_READERS.includes(name))) return true;
   // Each node has only its own account.
   if (header.spec.transit !== undefined) return true;
   return header.checks.some(

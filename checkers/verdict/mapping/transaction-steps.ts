@@ -43,7 +43,7 @@ export function checkWithTransactionSteps(
   return citeAllSteps(check(), transactions);
 }
 
-function readsFoldedSteps(
+export function readsFoldedSteps(
   { name }: Checker,
   { model }: Record<string, unknown>,
   { header: { spec } }: History,

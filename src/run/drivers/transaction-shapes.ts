@@ -11,6 +11,7 @@ const SHAPES = [
   // Write skew.
   'ra rb wa',
   'ra rb wa',
+  'rb wa',
   'ra rb wa wb',
   // Fractured and non-repeatable reads.
   'ra rb',
@@ -21,8 +22,13 @@ const SHAPES = [
   'wa ra',
 ].map((shape) => shape.split(' '));
 
-/** In ns. Steps take no simulated time, so transactions overlap only if they pause. A long pause might let one expire. */
-const PAUSE = { spread: 2e6, max: 50e6 };
+/**
+ * In ns. Steps take no simulated time, so transactions overlap only if they pause. A store may let a slow transaction expire, so
+ * half of them have only short pauses.
+ */
+const PAUSE = { spread: 2e6, short: 20e6, long: 1e9 };
+/** How often a step draws its arguments, so that b differs from a. */
+const MAX_KEY_DRAWS = 4;
 
 export interface ShapePorts {
   operations: Readonly<Record<string, ClientOperation>>;
@@ -50,20 +56,27 @@ export function drawTransactionSteps(generation: GenerationContext, ports: Shape
   }
   // In a contended period, all transactions draw the same two keys, and must use them in either order.
   const firstKey = draw('first key') < 0.5 ? 'a' : 'b';
+  function drawArguments(name: string, isFirstKey: boolean, step: number): Record<string, unknown> {
+    const ordinal = ports.nextOrdinal();
+    const drawKey = (nth: number) =>
+      operations[name].draw({
+        ...generation,
+        ordinal,
+        draw: (purpose) => drawShared(`${purpose}, key ${nth}`),
+        drawDistinct: (purpose) => draw(`${purpose}, step ${step}`),
+      });
+    const first = drawKey(0);
+    let args = first;
+    for (let nth = 1; !isFirstKey && nth <= MAX_KEY_DRAWS && args.key === first.key; nth++) args = drawKey(nth);
+    return args;
+  }
+  const longestPause = draw('pace') < 0.5 ? PAUSE.short : PAUSE.long;
   return SHAPES[Math.floor(draw('shape') * SHAPES.length)].flatMap(([kind, key], i) => {
-    const name = pickOperation(
-      kind === 'r' ? [...READ_MEANINGS, 'scan'] : WRITE_MEANINGS,
-      draw(`operation of step ${i}`),
-    );
+    const name = pickOperation(kind === 'r' ? [...READ_MEANINGS, 'scan'] : WRITE_MEANINGS, draw(`operation of step ${i}`));
     if (name === undefined) return [];
-    const args = operations[name].draw({
-      ...generation,
-      ordinal: ports.nextOrdinal(),
-      draw: (purpose) => drawShared(`${purpose}, key ${Number(key === firstKey)}`),
-      drawDistinct: (purpose) => draw(`${purpose}, step ${i}`),
-    });
+    const args = drawArguments(name, key === firstKey, i);
     if (!ports.mayOverwrite(meaningOf(name), args)) return [];
     const pause = think && think(() => draw(`think after step ${i}`)) + PAUSE.spread * draw(`pause after step ${i}`);
-    return { name, operation: operations[name], arguments: args, pause: Math.round(Math.min(pause ?? 0, PAUSE.max)) };
+    return { name, operation: operations[name], arguments: args, pause: Math.round(Math.min(pause ?? 0, longestPause)) };
   });
 }
