@@ -12,9 +12,6 @@
  * Both are levels of the transactions engine, once no snapshot is tied to its client's session or to the time of its request.
  */
 
-import { withSupportingEdges } from '../engines/transactions/anomalies.js';
-import { createTransactionFormatter } from '../engines/transactions/formatter.js';
-import type { IsolationAnomaly } from '../engines/transactions/result.js';
 import { BANK_LEVEL_NAMES, BANK_LEVELS } from '../../src/history/bank-consistency.js';
 import { foldTransactions } from '../../src/history/fold-transactions.js';
 import type { Header } from '../../src/history/header.js';
@@ -26,8 +23,11 @@ import { MICRO_OP, type Transactions, TX_OUTCOME } from '../../src/history/trans
 import type { Checker, Findings, TimeBudget } from '../base/checker.js';
 import { createFindings, type Diagnosis, unsupportedFindings } from '../base/findings.js';
 import { createSearchBudget } from '../base/search-budget.js';
+import { withSupportingEdges } from '../engines/transactions/anomalies.js';
+import { createTransactionFormatter } from '../engines/transactions/formatter.js';
 import { checkKnownOrder } from '../engines/transactions/known-order/check.js';
 import { reportAnomaly } from '../engines/transactions/report-anomaly.js';
+import type { IsolationAnomaly } from '../engines/transactions/result.js';
 import { checkUnknownOrder } from '../engines/transactions/unknown-order/check.js';
 import { describeMismatchedReply } from '../evidence/calls/transaction-replies.js';
 
@@ -60,7 +60,8 @@ export function checkStoreSnapshots(view: History, checker: Checker, timeLimit?:
   const reported = areCuts && hasOneOrder === undefined ? createFindings(history) : findings;
   for (const anomaly of result.anomalies)
     reportAnomaly(anomaly, history, log, {
-      lazyViolation: (_, explain, describe) => reported.lazyViolation(RULE, () => nameSnapshot(explain(), anomaly, history, log), describe),
+      lazyViolation: (_, explain, describe) =>
+        reported.lazyViolation(RULE, () => nameSnapshot(explain(), anomaly, history, log), describe),
     });
   if (reported !== findings && result.anomalies.length > 0) {
     const why = `the snapshots fit no single order of the updates. That is a torn read if they have one order; then set "config: {consistency: serializable}", and otherwise "eventual". ${reported.done({}).violations[0].summary}`;
@@ -78,7 +79,12 @@ export function checkStoreSnapshots(view: History, checker: Checker, timeLimit?:
 }
 
 /** The summary of a cycle may name only writers, so this adds the snapshot that has missed one of them. */
-function nameSnapshot([summary, ...steps]: Diagnosis, anomaly: IsolationAnomaly, history: History, log: Transactions): Diagnosis {
+function nameSnapshot(
+  [summary, ...steps]: Diagnosis,
+  anomaly: IsolationAnomaly,
+  history: History,
+  log: Transactions,
+): Diagnosis {
   const format = createTransactionFormatter(history, log);
   const edges = 'cycle' in anomaly ? withSupportingEdges(anomaly.cycle) : [];
   const read = edges.map(({ type, by, shownBy }) => (type === 'rw' ? by?.[0] : shownBy)).find((op) => op !== undefined);

@@ -85,7 +85,8 @@ function requireReferences(history: History, author: ScenarioAuthor): Obligation
     const { lacksPath, client, ...event } = history.body(row) as unknown as UnresolvedEvent;
     const from = generalize(event.from);
     const isDerivedTransaction = from !== event.from && scenarioFieldsOf(history).generated === true;
-    const isAsked = client === harnessOf(history.header) || (client !== undefined && author === 'user' && !isDerivedTransaction);
+    const isAsked =
+      client === harnessOf(history.header) || (client !== undefined && author === 'user' && !isDerivedTransaction);
     if (filled.has(from) && !isAsked) continue;
     const required = lacksPath || isAsked;
     const details = { required, isRootCause: required, isRequiredOnce: true, cause: 'chance' } as const;

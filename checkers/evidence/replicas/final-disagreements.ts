@@ -114,7 +114,8 @@ function isInterpreted({ header }: History, operation: string): boolean {
   if (isOpenBank(header) && (isReadOfAll(header.spec, operation) || operation === 'balance')) return true;
   // In a store with transactions, a final read of one key has a `begin` and a `commit`.
   if (['begin', 'commit', 'abort'].includes(operation) && declaresMeaning(header.spec, operation)) return true;
-  const isSnapshot = STORE_READS.includes(operation) && declaresMeaning(header.spec, operation === 'scan' ? 'scan' : 'begin');
+  const isSnapshot =
+    STORE_READS.includes(operation) && declaresMeaning(header.spec, operation === 'scan' ? 'scan' : 'begin');
   if (isSnapshot && header.checks.some(({ name }) => SNAPSHOT_READERS.includes(name))) return true;
   // Each node has only its own account.
   if (header.spec.transit !== undefined) return true;

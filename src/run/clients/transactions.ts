@@ -8,11 +8,16 @@
 
 import { isUnavailableCode } from '../../history/error-codes.js';
 import { USER_ARGUMENT } from '../../history/event.js';
-import { translateResult } from '../../history/meaning-results.js';
+import { translateResult, withCheckNames } from '../../history/meaning-results.js';
 import { listReferences } from '../../history/references.js';
 import type { TransactionOutcome } from '../../history/transaction-steps.js';
-import type { ClientOperation } from '../../system/clients/operation.js';
-import type { ClientSession, OperationCompletion, OperationRequest } from '../../system/clients/session.js';
+import type { ClientOperation, OperationCoroutine } from '../../system/clients/operation.js';
+import {
+  type ClientSession,
+  type OperationCompletion,
+  type OperationRequest,
+  startCoroutine,
+} from '../../system/clients/session.js';
 import {
   boundaryOf,
   drawBoundaryArguments,
@@ -79,7 +84,12 @@ function* runTransaction(
   }
 
   const begin = draftBoundary('begin')!;
-  const begun = (yield { ...address(begin), ...(intended !== undefined && { intended }) })!;
+  let hasGivenUp = false;
+  const operation = withLateClosing(begin.operation, () =>
+    hasGivenUp ? address(draftBoundary('abort') ?? draftBoundary('commit')!) : undefined,
+  );
+  const begun = (yield { ...address(begin), operation, ...(intended !== undefined && { intended }) })!;
+  hasGivenUp = true;
   if (outcomeOf(begin, begun) !== 'ok') return asFailure(begin, begun);
   // The checks explain a reply without an ID.
   if ((begun.result.txn ?? null) === null) return begun;
@@ -119,6 +129,23 @@ function* runTransaction(
   const abort = mayBeOpen ? draftBoundary('abort') : undefined;
   if (abort !== undefined) yield join(abort);
   return asFailure(end, ended);
+}
+
+/**
+ * A `begin` may wait for a lock, and get it after its client has timed out. A program outlives that timeout, so it can still close the
+ * empty transaction. `draftClosing` returns undefined while the client waits.
+ */
+function withLateClosing(begin: ClientOperation, draftClosing: () => Draft | undefined): ClientOperation {
+  return {
+    ...begin,
+    *program(args, client): OperationCoroutine {
+      const ending = yield* startCoroutine(begin, args, client);
+      const { txn = null } = ending && 'result' in ending ? withCheckNames(ending.result, begin.meaning) : {};
+      const closing = txn === null ? undefined : draftClosing();
+      if (closing !== undefined) yield* startCoroutine(closing.operation, { ...closing.arguments, txn }, client);
+      return ending;
+    },
+  };
 }
 
 /** This agrees with the outcome that the checks give a step. */

@@ -72,11 +72,19 @@ export function drawTransactionSteps(generation: GenerationContext, ports: Shape
   }
   const longestPause = draw('pace') < 0.5 ? PAUSE.short : PAUSE.long;
   return SHAPES[Math.floor(draw('shape') * SHAPES.length)].flatMap(([kind, key], i) => {
-    const name = pickOperation(kind === 'r' ? [...READ_MEANINGS, 'scan'] : WRITE_MEANINGS, draw(`operation of step ${i}`));
+    const name = pickOperation(
+      kind === 'r' ? [...READ_MEANINGS, 'scan'] : WRITE_MEANINGS,
+      draw(`operation of step ${i}`),
+    );
     if (name === undefined) return [];
     const args = drawArguments(name, key === firstKey, i);
     if (!ports.mayOverwrite(meaningOf(name), args)) return [];
     const pause = think && think(() => draw(`think after step ${i}`)) + PAUSE.spread * draw(`pause after step ${i}`);
-    return { name, operation: operations[name], arguments: args, pause: Math.round(Math.min(pause ?? 0, longestPause)) };
+    return {
+      name,
+      operation: operations[name],
+      arguments: args,
+      pause: Math.round(Math.min(pause ?? 0, longestPause)),
+    };
   });
 }

@@ -8,6 +8,7 @@ import type { Body } from '../../hosts/node-api/message.js';
 import { joinWithOr } from '../../support/text/format-text.js';
 import { MIGRATION_FEATURE, type MigrationArguments } from '../../system/clients/migration.js';
 import { accountsInArguments } from '../../system/clients/operation.js';
+import { boundaryOf } from '../../system/clients/transactions.js';
 import type { System } from '../../system/system.js';
 import type { ScenarioDocument } from '../document.js';
 import type { OperationStep, ProbeStep, Scenario, ScenarioStep } from '../scenario.js';
@@ -233,7 +234,8 @@ function resolveRequest(
     ...path,
     'do',
   ]);
-  if (system?.operations[operation]?.joinsTransaction && (args.txn ?? null) === null)
+  const definition = system?.operations[operation];
+  if (system && definition?.joinsTransaction && boundaryOf(definition) && (args.txn ?? null) === null)
     document.report({
       path: [...path, 'do'],
       message: `${step.client} has begun no transaction that ${operation} could end`,
