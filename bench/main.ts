@@ -8,6 +8,7 @@ import { benchFinding, type FindingOptions } from './finding.js';
 import { benchGrowth, type GrowthOptions } from './growth.js';
 import { benchLedgers } from './ledgers.js';
 import { benchLinearizability } from './linearizability.js';
+import { benchModels } from './models.js';
 import { benchNodeLibrary } from './node-library.js';
 import { benchOutputs } from './outputs.js';
 import { benchReading } from './reading.js';
@@ -50,6 +51,7 @@ const BENCHES: Readonly<Record<string, (options: Options) => Promise<void>>> = {
   growth: benchGrowth,
   ledgers: ({ beside }) => benchLedgers(50_000, beside),
   linearizability: benchLinearizability,
+  models: benchModels,
   'node-library': ({ rounds }) => benchNodeLibrary(rounds),
   outputs: ({ only }) => benchOutputs(only),
   reading: () => benchReading(1_000_000),

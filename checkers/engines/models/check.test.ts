@@ -1,4 +1,8 @@
-import { checkAgainstModel, historyOfTimedCalls, type TimedCall } from '../../../test/support/checkers/model-histories.js';
+import {
+  checkAgainstModel,
+  historyOfTimedCalls,
+  type TimedCall,
+} from '../../../test/support/checkers/model-histories.js';
 import type { CustomModel, OperationsModel } from '../../base/user-model.js';
 
 const seats: OperationsModel = {
@@ -11,7 +15,10 @@ const seats: OperationsModel = {
     list: ({ owners }) => ({ owners }),
   },
 };
-const seatsWith = (operations: OperationsModel['operations']) => ({ ...seats, operations: { ...seats.operations, ...operations } });
+const seatsWith = (operations: OperationsModel['operations']) => ({
+  ...seats,
+  operations: { ...seats.operations, ...operations },
+});
 
 const reserve = (guest: string, granted: boolean | undefined, more: Partial<TimedCall> = {}): TimedCall => ({
   ...{ f: 'reserve', args: { seat: 1, guest }, result: granted === undefined ? undefined : { granted } },
@@ -39,14 +46,24 @@ describe('linearizability', () => {
   test('a long reply is shown where it differs', () => {
     const many = Object.fromEntries(Array.from({ length: 30 }, (_, seat) => [seat, 'ann']));
     const calls = Object.keys(many).map((seat) => reserve('ann', true, { args: { seat, guest: 'ann' } }));
-    expect(verdictOf(seats, [...calls, list({ ...many, 29: 'bob' })])).toContain('owners.29 is "bob" where the model has "ann"');
+    expect(verdictOf(seats, [...calls, list({ ...many, 29: 'bob' })])).toContain(
+      'owners.29 is "bob" where the model has "ann"',
+    );
   });
 
   test.each<[string, TimedCall[], string]>([
-    ['other fields of a reply are not compared', [reserve('ann', true), { f: 'list', result: { owners: { 1: 'ann' }, by: 'n1' } }], 'pass'],
+    [
+      'other fields of a reply are not compared',
+      [reserve('ann', true), { f: 'list', result: { owners: { 1: 'ann' }, by: 'n1' } }],
+      'pass',
+    ],
     ['those within a field are', [reserve('ann', true), list({ 1: 'ann', 2: 'bob' })], 'fail'],
     ['null is the same as a missing field', [reserve('ann', true), list({ 1: 'ann', 2: null })], 'pass'],
-    ['an update without a reply may take effect', [reserve('ann', undefined, { client: 'c2' }), reserve('bob', false)], 'pass'],
+    [
+      'an update without a reply may take effect',
+      [reserve('ann', undefined, { client: 'c2' }), reserve('bob', false)],
+      'pass',
+    ],
     ['a run in which no result depends on the state does not pass', [reserve('ann', true)], 'unknown'],
   ])('%s', (_, calls, verdict) => expect(verdictOf(seats, calls).split(':')[0]).toBe(verdict));
 
@@ -59,7 +76,11 @@ describe('linearizability', () => {
       },
     };
     const owners = { ann: { guest: 'ann' }, bob: { guest: 'bob' } };
-    const callsWith = (guests: object[]) => [reserve('ann', true), reserve('bob', true), { f: 'list', result: { owners, guests } }];
+    const callsWith = (guests: object[]) => [
+      reserve('ann', true),
+      reserve('bob', true),
+      { f: 'list', result: { owners, guests } },
+    ];
     expect(verdictOf(model, callsWith([owners.bob, owners.ann]))).toBe('pass: ');
     expect(verdictOf(model, callsWith([owners.bob, owners.bob]))).toMatch(/^fail/);
   });
@@ -76,8 +97,10 @@ describe('linearizability', () => {
   });
 
   test('a read may change the state, even if its reply was lost', () => {
-    const model = seatsWith({ list: (state) => ({ owners: state.owners, ...void (state.owners = {}) }) });
-    expect(verdictOf(model, [reserve('ann', true), { f: 'list', client: 'c2' }, reserve('bob', true), reserve('cy', false)])).toBe('pass: ');
+    const model = seatsWith({ list: (state) => void (state.owners = {}) });
+    expect(
+      verdictOf(model, [reserve('ann', true), { f: 'list', client: 'c2' }, reserve('bob', true), reserve('cy', false)]),
+    ).toBe('pass: ');
   });
 
   test('a read that the model leaves out is named', () => {
@@ -95,7 +118,10 @@ describe('a mistake in the model accuses nobody', () => {
 
   test.each<[string, CustomModel]>([
     ['in the state {"owners": {}} threw TypeError', seatsWith({ reserve: ({ guests }) => guests.ann })],
-    ['no result of that model depended on its state', seatsWith({ reserve: () => ({ granted: true }), list: () => ({ owners: {} }) })],
+    [
+      'no result of that model depended on its state',
+      seatsWith({ reserve: () => ({ granted: true }), list: () => ({ owners: {} }) }),
+    ],
     ["no operation whose result depends on the model's state", seatsWith({ reserve() {}, list() {} })],
     ['returns "ok", which no reply to reserve has. They have granted', seatsWith({ reserve: () => ({ ok: true }) })],
     ['returned true, but the replies have fields', seatsWith({ reserve: () => true as never })],
@@ -104,7 +130,10 @@ describe('a mistake in the model accuses nobody', () => {
     ['must not be async', seatsWith({ reserve: (async () => ({})) as never })],
     ['which an operation cannot change', { ...seats, init: () => 0 }],
     ['operations has no function "reserve"', { ...seats, operations: { list: seats.operations.list } }],
-    ['anytime() modified its state', { ...seatsWith({ list: () => ({ owners: {} }) }), anytime: (state) => [Object.assign(state, { owners: {} })] }],
+    [
+      'anytime() modified its state',
+      { ...seatsWith({ list: () => ({ owners: {} }) }), anytime: (state) => [Object.assign(state, { owners: {} })] },
+    ],
     ['must return a list of states', { ...seatsWith({ list: () => ({ owners: {} }) }), anytime: (state) => state }],
   ])('%s', (message, model) => {
     expect(verdictOf(model, calls)).toMatch(/^unknown: /);
@@ -125,13 +154,21 @@ describe('a value that the system chooses', () => {
       list: ({ ids }) => ({ ids }),
     },
   };
-  const issue = (id?: string, client = 'c1'): TimedCall => ({ f: 'issue', client, result: id === undefined ? undefined : { id } });
+  const issue = (id?: string, client = 'c1'): TimedCall => ({
+    f: 'issue',
+    client,
+    result: id === undefined ? undefined : { id },
+  });
   const listIds = (...ids: string[]): TimedCall => ({ f: 'list', result: { ids } });
 
   test.each<[string, TimedCall[], RegExp]>([
     ['is taken from the reply', [issue('x'), issue('y'), listIds('x', 'y')], /^pass/],
     ['can be rejected', [issue('x'), issue('x')], /^fail: .*the model returns \{"id": "a new ID"\}/],
-    ['accuses nobody if no reply shows it', [issue('x'), issue(undefined, 'c2'), listIds('x', 'y')], /^unknown: .*got no reply/],
+    [
+      'accuses nobody if no reply shows it',
+      [issue('x'), issue(undefined, 'c2'), listIds('x', 'y')],
+      /^unknown: .*got no reply/,
+    ],
     ['is no excuse for an earlier difference', [issue('x'), listIds(), issue(undefined, 'c2')], /^fail/],
   ])('%s', (_, calls, verdict) => expect(verdictOf(tickets, calls)).toMatch(verdict));
 });
@@ -190,6 +227,8 @@ describe('the weaker levels', () => {
 
   test('a level that allows more than a serial order is never violated', () => {
     const history = historyOfTimedCalls([reserve('ann', true), reserve('bob', true)]);
-    expect(checkAgainstModel('serializability', seats, history, { level: 'snapshot-isolation' }).verdict).toBe('unknown');
+    expect(checkAgainstModel('serializability', seats, history, { level: 'snapshot-isolation' }).verdict).toBe(
+      'unknown',
+    );
   });
 });

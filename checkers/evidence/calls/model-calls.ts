@@ -7,6 +7,8 @@ import { RAW_OPERATION } from '../../../src/history/raw-requests.js';
 import { unwrapResult } from '../../../src/history/references.js';
 import { createSupersededReadTest } from '../../../src/history/superseded-reads.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
+import { oncePerHistory } from '../../base/once-per-history.js';
+import { rowsOfKind } from '../events/event-index.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_INFO, ENDED_OK } from './operations.js';
 import { clientRepliesOf, isDefiniteErrorReply, type ObservedReply } from './replies.js';
 
@@ -19,6 +21,7 @@ const UNKNOWN: Ending = { outcome: 'info', output: undefined, end: -1 };
  *
  * A reply that its client never got still shows what the node did, and by when. That is used for `plainOperations`, whose result is
  * just their reply. Without it, a model could not know the ID that a node has chosen, and each such operation would double the search.
+ * Likewise, one whose request was never delivered had no effect.
  */
 export function readModelCalls(history: History, plainOperations: readonly string[]): Call[] {
   const { count, invoke, end, ending, client, args, result, isHarness } = clientOperationsOf(history);
@@ -35,6 +38,7 @@ export function readModelCalls(history: History, plainOperations: readonly strin
         ? UNKNOWN
         : { outcome: 'ok', output: unwrapResult(result(operation)), end: end[operation] };
     if (!plainOperations.includes(name)) return UNKNOWN;
+    if (isUndelivered(history, invoke[operation])) return { outcome: 'fail', output: undefined, end: end[operation] };
     replies ??= Map.groupBy(clientRepliesOf(history), (reply) => reply.operation);
     const [reply, ...others] = replies.get(operation) ?? [];
     const wasReceived = reply?.delivered >= 0 && !reply.isExtra;
@@ -64,6 +68,24 @@ export function readModelCalls(history: History, plainOperations: readonly strin
   }
   return calls;
 }
+
+/** For an operation without a completion: whether its request never reached a node. Such an operation is the last of its process. */
+function isUndelivered(history: History, invoke: number): boolean {
+  const { lastSent, lastDelivered } = requestProgressOf(history);
+  const process = history.process[invoke];
+  return lastSent[process] > invoke && lastDelivered[process] <= invoke;
+}
+
+/** For each process: the latest message that it sent, and the latest of its messages that was delivered. Both are send events. */
+const requestProgressOf = oncePerHistory((history) => {
+  const { process, processes, ref } = history;
+  const lastSent = new Int32Array(processes.length);
+  const lastDelivered = new Int32Array(processes.length);
+  for (const row of rowsOfKind(history, 'relay', 'send')) lastSent[process[row]] = row;
+  for (const row of rowsOfKind(history, 'relay', 'deliver'))
+    lastDelivered[process[ref[row]]] = Math.max(lastDelivered[process[ref[row]]], ref[row]);
+  return { lastSent, lastDelivered };
+});
 
 function readLostReply(history: History, name: string, reply: ObservedReply): Ending {
   const body = history.body(reply.row);
