@@ -156,8 +156,8 @@ test('a state with more money than its node has consumed does not pass', () => {
   expect(check(recordAfterTwoTransfers({}, 1))).toBe('unknown');
 });
 
-test('collected states without a cut are undecided, unless reordering may have made a node hold a transfer back', () => {
+test('collected states without a cut are undecided, because a node may have held a transfer back', () => {
   const events = recordAfterTwoTransfers({ isReturned: true }, -1);
   expect(check(events)).toBe('unknown');
-  expect(check(events, { conditions: { ...minimalHeader().conditions, reordering: true } })).toMatch(BY_TOTALS);
+  expect(check(events, { conditions: { ...minimalHeader().conditions, reordering: true } })).toBe('unknown');
 });

@@ -30,7 +30,7 @@ export function checkMemberSnapshots(history: History, checkSteps: () => Finding
   const hasBegun =
     ending.some((one, i) => one !== ENDED_FAIL && isSnapshotRequest(history, i)) ||
     history.types.includes(spec!.marker ?? '');
-  if (returned.length + reported.length === 0 && hasBegun && spec!.record !== undefined) return checkSteps();
+  if (returned.length + reported.length === 0 && hasBegun && spec!.channel !== undefined) return checkSteps();
   const totals = checkShownTotals(history, returned.length > 0 ? returned : reported);
   const states = reported.flatMap((snapshot) => snapshot.states);
   const hasSteps =

@@ -1,5 +1,5 @@
 import type { History } from '../../src/history/history.js';
-import { ownNameAt } from '../../src/history/meaning.js';
+import { inOwnWords, operationMeaningOf, ownNameAt } from '../../src/history/meaning.js';
 import { oncePerHistory } from '../base/once-per-history.js';
 import { clientOperationsOf } from '../evidence/calls/operations.js';
 import { rowsOfKind } from '../evidence/events/event-index.js';
@@ -58,8 +58,10 @@ export function listMarkers(history: History): Int32Array {
   return rowsOfKind(history, 'relay', 'send').filter((row) => type >= 0 && history.type[row] === type);
 }
 
-/** Whether a client operation asks for a snapshot. */
+/** Whether a client operation asks for a snapshot. `begin` is the type of its request, which need not be its name. */
 export function isSnapshotRequest(history: History, operation: number): boolean {
   const { begin } = history.header.spec.snapshots!;
-  return begin !== undefined && ownNameAt(history, clientOperationsOf(history).invoke[operation]) === begin;
+  if (begin === undefined) return false;
+  const name = ownNameAt(history, clientOperationsOf(history).invoke[operation]);
+  return name === begin || operationMeaningOf(inOwnWords(history).header.spec, name)?.request === begin;
 }

@@ -2,7 +2,7 @@
  * Chooses between two checks of the snapshots of a user's nodes:
  *
  *     the steps    each marker and recording follows Chandy-Lamport; this needs one event for each recording
- *     the totals   each snapshot is a consistent cut that holds all the money, whatever the algorithm
+ *     the totals   each snapshot holds all the money, and is a consistent cut with what is in flight across it, whatever the algorithm
  *
  * The steps are preferred, because they show where a bug is. But they depend on how a node reports. Suppose that n1 reports the
  * channel from n2 in two events, one for each transfer in it. That seems to violate the rule `once`, although the snapshot is right.
@@ -26,13 +26,17 @@ const LACK_OF_EVIDENCE: readonly UnknownReason[] = ['ambiguous', 'bad-evidence']
 export function checkNodeSnapshots(history: History, checkSteps: () => Findings): Findings {
   const returned = readReturnedSnapshots(history);
   // `record` and `channel` are the kinds of event in which a node reports its state and an incoming channel.
-  const { record, channel = '' } = history.header.spec.snapshots!;
+  const { record, channel, marker } = history.header.spec.snapshots!;
   if (returned.length > 0) return checkShownTotals(history, returned);
   if (record === undefined) return explainMissingReply(history);
   const checkTotals = () => checkShownTotals(history, readReportedSnapshots(history));
-  // Without any channel event, a wrong total may only mean that the nodes do not report them.
-  const hasChannelEvents = history.kindOf('node', channel) >= 0;
-  if (!hasChannelEvents) return checkSteps();
+  if (channel === undefined) return checkTotals();
+  if (history.kindOf('node', channel) < 0) {
+    // Without any channel event, a wrong total may only mean that the nodes do not report them.
+    const totals = marker === undefined ? checkTotals() : undefined;
+    const isDecided = totals?.counts.snapshots && !totals.violations.some(({ rule }) => rule === 'total');
+    return isDecided ? totals : checkSteps();
+  }
   if (!showsSteps(history)) return checkTotals();
   return confirmByTotals(checkSteps(), checkTotals);
 }

@@ -20,11 +20,13 @@ import type { History } from '../../src/history/history.js';
 import { createMemberNamer } from '../../src/history/member-messages.js';
 import type { ExactNumber } from '../../src/support/exact-numbers.js';
 import { firstAbove } from '../../src/support/numbers.js';
+import { oncePerHistory } from '../base/once-per-history.js';
 import { clientOperationsOf, ENDED_OK } from '../evidence/calls/operations.js';
 import { rowsOfKind } from '../evidence/events/event-index.js';
 import { nodeAt } from '../evidence/events/incarnations.js';
 import type { MemberEvent } from '../evidence/members/member-events.js';
 import { memberEvidenceOf } from '../evidence/members/member-order.js';
+import { type ChannelItem, readChannelItems } from './channel-items.js';
 import { isSnapshotRequest } from './names.js';
 import { addUp } from './shown-amounts.js';
 
@@ -42,6 +44,8 @@ export interface ShownPart {
   amount: ExactNumber;
   /** The amount as it was shown. */
   value: unknown;
+  /** Only a channel has them. */
+  items?: ChannelItem[];
 }
 
 export interface ShownSnapshot {
@@ -50,6 +54,8 @@ export interface ShownSnapshot {
   /** Whether only the order of the lines says that these parts belong together. */
   isGuessed: boolean;
   isReturned?: true;
+  /** The event at which a client asked for it, if that is known. */
+  requested?: number | undefined;
 }
 
 export function formatSnapshot({ states, channels }: ShownSnapshot): string {
@@ -59,7 +65,8 @@ export function formatSnapshot({ states, channels }: ShownSnapshot): string {
 }
 
 export function readReturnedSnapshots(history: History): ShownSnapshot[] {
-  const { count, end, ending, args, result } = clientOperationsOf(history);
+  const { count, invoke, end, ending, args, result } = clientOperationsOf(history);
+  const nameOf = createMemberNamer(history.header);
   const snapshots: ShownSnapshot[] = [];
   for (let operation = 0; operation < count; operation++) {
     if (ending[operation] !== ENDED_OK || !isSnapshotRequest(history, operation)) continue;
@@ -70,9 +77,12 @@ export function readReturnedSnapshots(history: History): ShownSnapshot[] {
     const toPart = (place: string, value: unknown): ShownPart => ({ ...origin, place, value, amount: addUp(value) });
     snapshots.push({
       states: Object.entries(Object(states)).map(([account, balance]) => toPart(account, balance)),
-      channels: [toPart('', reply.channels ?? 0)],
+      channels: [
+        { ...toPart('', reply.channels ?? 0), items: readChannelItems({ amount: reply.channels ?? 0 }, nameOf) },
+      ],
       isGuessed: false,
       isReturned: true,
+      requested: invoke[operation],
     });
   }
   return snapshots;
@@ -85,6 +95,28 @@ function returnedStatesOf({ states, balances, channels }: Record<string, unknown
 }
 
 export function readReportedSnapshots(history: History): ShownSnapshot[] {
+  const { states, channels } = reportedPartsOf(history);
+  const snapshots = groupStates(states);
+  attachChannels(history, snapshots, channels);
+  const { invoke, args } = clientOperationsOf(history);
+  const requests = new Map<string, number>();
+  for (const [i, row] of invoke.entries())
+    if (isSnapshotRequest(history, i) && args(i).snapshot !== undefined)
+      requests.getOrInsert(formatName(args(i).snapshot), row);
+  return snapshots.map((snapshot) => ({ ...snapshot, requested: requests.get(snapshot.states[0].name) }));
+}
+
+const formatName = (name: unknown) => (typeof name === 'string' ? name : JSON.stringify(name));
+
+/** By node: the states that it reported of its own account, in order. */
+export const ownRecordsOf = oncePerHistory((history) =>
+  Map.groupBy(
+    reportedPartsOf(history).states.filter(({ member, place }) => member === place),
+    ({ place }) => place,
+  ),
+);
+
+const reportedPartsOf = oncePerHistory((history) => {
   const { record = '', channel = '' } = history.header.spec.snapshots!;
   const events = listReports(history, [record, channel]);
   const nameOf = createMemberNamer(history.header);
@@ -99,19 +131,18 @@ export function readReportedSnapshots(history: History): ShownSnapshot[] {
     return {
       row,
       member,
-      name: typeof snapshot === 'string' ? snapshot : JSON.stringify(snapshot),
+      name: formatName(snapshot),
       place: isState ? formatPlace(account) : formatPlace(from, to),
       hasSender: 'from' in body!,
       value,
       amount: addUp(value),
+      ...(!isState && { items: readChannelItems(body!, nameOf, formatPlace(account)) }),
     };
   }
 
   const partsOf = (kind: string) => events.filter(({ body }) => body!.kind === kind).map(toPart);
-  const snapshots = groupStates(partsOf(record));
-  attachChannels(history, snapshots, partsOf(channel));
-  return snapshots;
-}
+  return { states: partsOf(record), channels: partsOf(channel) };
+});
 
 type Report = Pick<MemberEvent, 'row' | 'member' | 'body'>;
 

@@ -22,11 +22,12 @@ import {
   subtractExact,
   sumExact,
 } from '../../src/support/exact-numbers.js';
-import { sum } from '../../src/support/numbers.js';
+import { firstAbove, sum } from '../../src/support/numbers.js';
 import { truncateText } from '../../src/support/text/format-text.js';
 import type { Findings } from '../base/checker.js';
 import { createFindings, type FindingsBuilder, step } from '../base/findings.js';
-import { clientOperationsOf } from '../evidence/calls/operations.js';
+import { oncePerHistory } from '../base/once-per-history.js';
+import { clientOperationsOf, ENDED_OK } from '../evidence/calls/operations.js';
 import { runMilestonesOf } from '../evidence/events/incarnations.js';
 import { findUntoleratedFault, NOT_SETTLED } from '../evidence/faults/preconditions.js';
 import { warnStillActive } from '../evidence/members/member-order.js';
@@ -36,6 +37,7 @@ import { checkShownCut } from './cut.js';
 import { isSnapshotRequest } from './names.js';
 import { mayBeInterrupted } from './self-started.js';
 import { formatSnapshot, type ShownPart, type ShownSnapshot } from './shown-snapshots.js';
+import { wasMoneyMoving } from './timelines.js';
 
 const totalOf = (parts: readonly ShownPart[]) => sumExact(parts.map(({ amount }) => amount));
 const rowsOf = (parts: readonly ShownPart[]) => parts.map(({ row }) => row);
@@ -44,9 +46,9 @@ const latestBeginningOf = (snapshots: readonly ShownSnapshot[]) =>
   snapshots.reduce((latest, one) => Math.max(latest, spanOf(one).first), -1);
 
 /** A line may show one message of a channel, or all of them so far. */
-const CHANNEL_STYLES: ((channels: readonly ShownPart[]) => ExactNumber)[] = [
-  totalOf,
-  (channels) => totalOf([...new Map(channels.map((part) => [part.place, part])).values()]),
+const CHANNEL_STYLES: ((channels: ShownPart[]) => ShownPart[])[] = [
+  (channels) => channels,
+  (channels) => [...new Map(channels.map((part) => [part.place, part])).values()],
 ];
 
 /**
@@ -60,10 +62,11 @@ export function checkShownTotals(history: History, snapshots: readonly ShownSnap
   const untolerated = findUntoleratedFault(history);
   const whole = snapshots.filter(({ states }) => states.length === nodes.length);
   // The program's style is unknown, so take the one that leaves the fewest snapshots wrong.
-  const [{ inFlight, wrong }] = CHANNEL_STYLES.map((inFlight) => ({
-    inFlight,
-    wrong: whole.filter(({ states, channels }) => addExact(totalOf(states), inFlight(channels)) !== initial),
+  const [{ select, wrong }] = CHANNEL_STYLES.map((select) => ({
+    select,
+    wrong: whole.filter(({ states, channels }) => totalOf([...states, ...select(channels)]) !== initial),
   })).sort((a, b) => a.wrong.length - b.wrong.length);
+  const inFlight = (channels: ShownPart[]) => totalOf(select(channels));
   const right = [...new Set(whole).difference(new Set(wrong))];
   const latestWhole = latestBeginningOf(whole);
   // The messages of members may be in flight unseen, so only a line for every channel shows that their snapshot has completed.
@@ -94,10 +97,7 @@ export function checkShownTotals(history: History, snapshots: readonly ShownSnap
     else if (unfinished !== undefined) findings.unjudged('total', 'ambiguous', unfinished);
     else {
       checked++;
-      const assumption =
-        isReturned || isBelow(initial, total)
-          ? ''
-          : ` This assumes that a channel without a "${history.header.spec.snapshots!.channel}" event was recorded as empty.`;
+      const assumption = isReturned || isBelow(initial, total) ? '' : formatEmptyChannels(history);
       findings.violation(
         'total',
         `the states and channels of ${title} add up to ${total}. Expected the initial total, ${initial}.${assumption}`,
@@ -113,13 +113,35 @@ export function checkShownTotals(history: History, snapshots: readonly ShownSnap
       'every snapshot shows the initial balances, although money had moved before',
     );
   const crossed = whole.flatMap(({ channels }) => channels).filter(({ amount }) => isPositive(amount)).length;
-  if (checked > 0 && crossed === 0) noteEmptyChannels(findings);
+  if (checked > 0 && crossed === 0 && !hasDrainedChannels(history, whole)) noteEmptyChannels(findings);
   for (const snapshot of right)
-    if (!checkShownCut(findings, snapshot))
+    if (!checkShownCut(findings, { ...snapshot, channels: select(snapshot.channels) }))
       findings.qualify(
         'the snapshots were checked by their totals, so a wrong cut with the right total goes unnoticed',
       );
   return findings.done({ snapshots: checked, records: sum(snapshots.map(({ states }) => states.length)), crossed });
+}
+
+function formatEmptyChannels({ header }: History): string {
+  const { channel } = header.spec.snapshots!;
+  return channel === undefined
+    ? ' The system file has no snapshots.channel, so the channels must be empty when the nodes record their states.'
+    : ` This assumes that a channel without a "${channel}" event was recorded as empty.`;
+}
+
+/**
+ * An algorithm that stops the world never has money in its channels. It is at risk if a transfer is in flight when a snapshot begins,
+ * which is at the last request before it, or else at some time since the previous one.
+ */
+function hasDrainedChannels(history: History, snapshots: readonly ShownSnapshot[]): boolean {
+  const { marker, channel } = history.header.spec.snapshots!;
+  if ((marker ?? channel) !== undefined) return false;
+  const requests = clientOperationsOf(history).invoke.filter((_, i) => isSnapshotRequest(history, i));
+  return snapshots.some((snapshot, i) => {
+    const { first, last } = spanOf(snapshot);
+    const previous = i === 0 ? -1 : spanOf(snapshots[i - 1]).last;
+    return wasMoneyMoving(history, snapshot.requested ?? requests[firstAbove(requests, first) - 1] ?? previous, last);
+  });
 }
 
 function whyMayBeUnfinished(history: History): string | undefined {
@@ -145,13 +167,30 @@ function spanOf({ states, channels }: ShownSnapshot) {
 }
 
 /** Members that print their own parts close the channels about one round of markers after the last state. */
-function mayStillRecord({ time, length }: History, snapshot: ShownSnapshot): boolean {
+function mayStillRecord({ time, length, header }: History, snapshot: ShownSnapshot): boolean {
+  if (header.spec.snapshots!.channel === undefined) return false;
   const { states } = snapshot;
   if (states.every(({ member }) => member === states[0].member)) return false;
   if (countChannels(snapshot) === states.length * (states.length - 1)) return false;
   const { first, last } = spanOf(snapshot);
   return time[length - 1] - time[last] < 2 * (time[last] - time[first]);
 }
+
+/** Without `channel`, either the channels are empty or the reply to `begin` has them. Only a reply shows which. */
+const whyReplyMayHaveChannelsOf = oncePerHistory((history): string | undefined => {
+  const { begin, channel } = history.header.spec.snapshots!;
+  if (begin === undefined || channel !== undefined) return undefined;
+  const { ending, result } = clientOperationsOf(history);
+  const replies = [...ending.keys()].filter((i) => ending[i] === ENDED_OK && isSnapshotRequest(history, i)).map(result);
+  if (replies.length === 0) return `but no reply to "${begin}" came, which might have shown money in flight`;
+  const mayBeMoney = ([name, value]: [string, unknown]) =>
+    name !== 'snapshot' && name !== 'balances' && typeof value !== 'string' && typeof value !== 'boolean';
+  const [field] = replies.flatMap(Object.entries).find(mayBeMoney) ?? [];
+  return (
+    field &&
+    `but the field "${field}" of the reply to "${begin}" may show money in flight. Return both "balances" and "channels", even if those are empty, or map them with "rename"`
+  );
+});
 
 /** Explains why a wrong total may be due to how the snapshot was read. The text follows the snapshot's name. */
 function findDoubt(history: History, snapshot: ShownSnapshot, all: readonly ShownSnapshot[], excess: ExactNumber) {
@@ -165,6 +204,8 @@ function findDoubt(history: History, snapshot: ShownSnapshot, all: readonly Show
   const unread = [...states, ...snapshot.channels].find(({ amount }) => Number.isNaN(amount));
   if (unread !== undefined)
     return `cannot be added up: ${unread.member} showed ${truncateText(JSON.stringify(unread.value) ?? 'no value', 80)} (event ${unread.row}). Each 'balance' must be a number, and each 'amount' a number, a list of numbers or a map of such lists`;
+  const unreadChannels = isNegative(excess) && !isReturned ? whyReplyMayHaveChannelsOf(history) : undefined;
+  if (unreadChannels !== undefined) return `lacks ${negateExact(excess)}, ${unreadChannels}`;
   const { first, last } = spanOf(snapshot);
   const { invoke } = clientOperationsOf(history);
   const requested = invoke.filter((row, i) => row < last && isSnapshotRequest(history, i)).length;
@@ -189,8 +230,9 @@ function findDoubt(history: History, snapshot: ShownSnapshot, all: readonly Show
     countChannels(snapshot) < nodes.length * (nodes.length - 1)
   )
     return `lacks ${negateExact(excess)}, but unlike others it has no line for some channels. They were never closed, or the pattern misses their lines`;
+  const { channel } = spec.snapshots!;
   const missed =
-    isNegative(excess) && !isReturned && !isOfNodes ? findNearMiss(history, spec.snapshots!.channel!) : undefined;
+    isNegative(excess) && !isReturned && !isOfNodes && channel ? findNearMiss(history, channel) : undefined;
   return (
     missed &&
     `lacks ${negateExact(excess)}, but the pattern for its channels never matched. Let it match "${missed}", if that line shows one`

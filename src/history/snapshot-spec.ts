@@ -5,7 +5,7 @@
 export interface SnapshotSpec {
   /** The client request that makes its receiver start a snapshot: `{snapshot}`. Absent if nodes start them by themselves. */
   begin?: string;
-  /** The marker message between nodes: `{snapshot}`. Without it, only totals and cuts are checked. */
+  /** The marker message between nodes: `{snapshot}`. Without it, snapshots are checked, but not the steps that take them. */
   marker?: string;
   /** Local event: the node recorded its state: `{snapshot, balance}`. Absent if the reply to `begin` has the snapshot. */
   record?: string;
