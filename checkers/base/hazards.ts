@@ -85,7 +85,8 @@ function listMissingLines({ header }: History, { nodes = 1, ...sections }: Misse
     const isNewWorkload = section === 'workload' && scenario.workload === undefined;
     return missing.length > 0 || isNewWorkload ? `${section}: ${formatFlow(Object.fromEntries(missing))}` : [];
   });
-  if (header.nodes.length < nodes) lines.unshift(`${traitsOf(header.spec).faultHosts.targets}: {count: 3}`);
+  if (header.nodes.length < nodes)
+    lines.unshift(`${traitsOf(header.spec).faultHosts.targets}: {count: ${Math.max(nodes, 3)}}`);
   if (lines.length > 0) return lines;
   const length = workload.duration ?? workload.episodes;
   if (length !== undefined) return [`seed: ${Number(header.seed) + 1}`];

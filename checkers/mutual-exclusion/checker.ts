@@ -1,5 +1,5 @@
-import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import type { MutualExclusionSpec } from '../../src/history/lock-spec.js';
 import {
   type Checker,
   checkByMethods,
@@ -10,10 +10,16 @@ import {
 } from '../base/checker.js';
 import { blameSystemFile, unsupportedFindings } from '../base/findings.js';
 import { rowsOfKind } from '../evidence/events/event-index.js';
+import { checkClientHolds } from './client-holds.js';
 import { checkLeases } from './leases.js';
 import { checkLocks } from './locks.js';
 
 const METHODS: readonly Method[] = [
+  {
+    evidence: 'the replies to clients that acquire and release a lock',
+    applies: ({ header: { spec } }) => spec.mutualExclusion !== undefined && spec.mutualExclusion.enter === undefined,
+    check: checkClientHolds,
+  },
   {
     evidence: 'the times at which nodes enter and leave under a lease',
     applies: ({ header }) => header.spec.mutualExclusion?.lease !== undefined,
@@ -26,7 +32,7 @@ const METHODS: readonly Method[] = [
   },
 ];
 
-/** Checks that critical sections do not overlap: in causal order for a lock, and in recorded time for a lease. */
+/** Checks that critical sections do not overlap: in causal order for a lock, and in recorded time for a lease. capacity.ts has the exceptions. */
 export const mutualExclusion: Checker = {
   name: 'mutual-exclusion',
   says: 'two nodes are never in the critical section at once',
@@ -73,7 +79,7 @@ function findSwappedEvents(
 ) {
   const place = history.header.spec.definedAt?.mutualExclusion;
   const { enter, leave } = spec;
-  if (place === undefined || leave === undefined) return undefined;
+  if (place === undefined || enter === undefined || leave === undefined) return undefined;
   const [enters, leaves] = [enter, leave].map((kind) => rowsOfKind(history, 'node', kind));
   const firstLeaves = new Map([...leaves].reverse().map((row) => [history.process[row], row]));
   const followsLeave = (row: number) => (firstLeaves.get(history.process[row]) ?? row) < row;

@@ -1,11 +1,12 @@
-import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import type { MutualExclusionSpec } from '../../src/history/lock-spec.js';
 import { parseDuration } from '../../src/support/parse-duration.js';
 import { oncePerHistory } from '../base/once-per-history.js';
 import { rowsOfKind } from '../evidence/events/event-index.js';
 import { nodeAt, runMilestonesOf } from '../evidence/events/incarnations.js';
 import { faultInstancesOf } from '../evidence/faults/fault-impact.js';
 import { memberEvidenceOf } from '../evidence/members/member-order.js';
+import type { Crowd } from './capacity.js';
 import type { CriticalSection } from './sections.js';
 
 /** When a lease ends, and whether its holder was still inside at some moment. All times are in ns. */
@@ -15,7 +16,7 @@ export interface Lease extends CriticalSection {
   entered: number;
   /** The latest `enter` so far. */
   renewed: number;
-  /** The first `enter` of another node after `renewed`. */
+  /** The first `enter` of another node after `renewed` that leaves no room for this lease. */
   replaced?: number;
   /** The `enter` with which the node began its next lease, if it had not left this one. */
   abandoned?: number;
@@ -70,6 +71,11 @@ const pausesOf = oncePerHistory((history) => {
   return Map.groupBy([...paused, ...stalled], ({ node }) => node);
 });
 
+export function isPausedAt(history: History, node: string, row: number): boolean {
+  const now = history.time[row];
+  return (pausesOf(history).get(node) ?? []).some(({ from, until }) => from <= now && now < until);
+}
+
 /**
  * A lease in which another node entered, as it was then.
  *
@@ -83,6 +89,7 @@ export interface LeaseOverlap {
   /** The latest `enter` of `first` at that moment, and the time at which that runs out. */
   renewed: number;
   expiry: number;
+  crowd?: Crowd;
 }
 
 /** Returns the time at which a lease ends, or Infinity. */

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
-import type { Header, MutualExclusionSpec } from '../../src/history/header.js';
+import type { Header } from '../../src/history/header.js';
 import { type HandWrittenEvent, historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
+import type { MutualExclusionSpec } from '../../src/history/lock-spec.js';
 import { testMemberCases } from '../../test/support/checkers/member-cases.js';
 import { mutualExclusion } from './checker.js';
 

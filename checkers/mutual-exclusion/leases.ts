@@ -1,9 +1,11 @@
-import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import type { MutualExclusionSpec } from '../../src/history/lock-spec.js';
 import { readNamedField } from '../../src/history/rename.js';
+import { firstAbove } from '../../src/support/numbers.js';
 import { parseDuration } from '../../src/support/parse-duration.js';
 import type { Findings } from '../base/checker.js';
 import { createFindings, type Diagnosis, extendFindings, step } from '../base/findings.js';
+import { rowsOfKind } from '../evidence/events/event-index.js';
 import { formatIncarnation, isAlive, nodeAt, runMilestonesOf } from '../evidence/events/incarnations.js';
 import { nodesNeverReporting } from '../evidence/events/omitted-events.js';
 import { faultImpactOf } from '../evidence/faults/fault-impact.js';
@@ -15,10 +17,13 @@ import {
   mayBeReordered,
   requireCertainOrder,
 } from '../evidence/members/member-order.js';
+import { allowsOverlap, createModeReader, excludeEachOther, findCrowds, keepCrowded } from './capacity.js';
+import { findMissedContention } from './contention.js';
 import {
   durationAfter,
   endOf,
   hadCertainlyExpired,
+  isPausedAt,
   type Lease,
   type LeaseOverlap,
   mayHaveEndedAtGrantor,
@@ -55,8 +60,8 @@ export function checkLeases(history: History, spec: MutualExclusionSpec): Findin
     if (!isAdapterEvent(history, row)) handlers.get(history.kind[row])?.(state, row);
     if (spec.guards !== undefined) checkGuardedWork(state, row);
   }
-  const certain = overlaps.filter((overlap) => {
-    if (wasPausedPastLease(history, overlap)) return false;
+  const awake = keepCrowded(overlaps.filter((overlap) => !wasPausedPastLease(history, overlap)));
+  const certain = awake.filter((overlap) => {
     const doubt = whyTimesAreUncertain(history, overlap);
     if (doubt !== undefined) state.unjudged('physical-overlap', 'ambiguous', doubt);
     return doubt === undefined;
@@ -65,8 +70,13 @@ export function checkLeases(history: History, spec: MutualExclusionSpec): Findin
   checkTokens(state, spec);
   checkWaiting(state);
   noteUnrepeatedLocks(state, spec, leases);
+  if (allowsOverlap(spec)) {
+    const endAt = (lease: Lease) => firstAbove(history.time, endOf(history, lease, expiryOf(state, lease)));
+    const ended = leases.map((lease) => ({ ...lease, left: Math.min(lease.left ?? Infinity, endAt(lease)) }));
+    state.miss(findMissedContention(history, ended));
+  }
   // Nodes compete for a lease on their own, so no clients are needed.
-  if (history.header.nodes.length < 2)
+  else if (history.header.nodes.length < 2)
     state.miss({ why: 'no other node could want the lock', settings: { nodes: 2, workload: {} } });
   return state.done({ entered: leases.length, renewed: state.renewals, handovers: state.handovers });
 }
@@ -74,10 +84,12 @@ export function checkLeases(history: History, spec: MutualExclusionSpec): Findin
 type State = ReturnType<typeof createState>;
 
 function createState(history: History, spec: MutualExclusionSpec) {
-  return extendFindings(createFindings(history, requireCertainOrder(history, ['outside'])), {
+  const findings = createFindings(history, requireCertainOrder(history, ['outside']));
+  return extendFindings(findings, {
     spec,
+    isSharedAt: createModeReader(findings, spec, rowsOfKind(history, 'node', spec.enter)),
     leases: [] as Lease[],
-    /** For each lock: the latest lease of each node. */
+    /** For each lock: the latest lease of each holder. See `holderAt`. */
     holders: new Map<string, Map<string, Lease>>(),
     /** For each lock: the first request of each process since any node last entered. */
     requests: new Map<string, Map<number, number>>(),
@@ -110,21 +122,45 @@ function hasOutlastedLease({ history, spec }: State, grant: number, row: number)
   return duration === Infinity || history.time[row] - history.time[grant] >= duration;
 }
 
+/** Names the holder that an event is about. If sections may overlap, a node may have a lease for each number of a request. */
+function holderAt({ history, spec }: State, row: number): string {
+  const request = allowsOverlap(spec) ? history.body(row).request : undefined;
+  return request === undefined ? nodeAt(history, row) : `${nodeAt(history, row)} ${request}`;
+}
+
 function onEnter(state: State, row: number): void {
   const { history, spec } = state;
   const process = history.process[row];
   const node = nodeAt(history, row);
   const lock = lockAt(history, spec, row);
   const holders = state.holders.getOrInsertComputed(lock, () => new Map<string, Lease>());
-  const own = holders.get(node);
+  const holder = holderAt(state, row);
+  const own = holders.get(holder);
+  const isShared = state.isSharedAt(row);
   state.requests.delete(lock);
-  if (own?.process === process && own.replaced === undefined && isInside(state, own, row)) {
+  if (
+    own?.process === process &&
+    own.isShared === isShared &&
+    own.replaced === undefined &&
+    isInside(state, own, row)
+  ) {
     own.renewed = row;
     state.renewals++;
     return;
   }
   if (own !== undefined && own.left === undefined) own.abandoned = row;
-  const second: Lease = { process, node, lock, request: 0, clock: Number.NaN, entered: row, renewed: row };
+  const second: Lease = { process, node, lock, request: 0, clock: Number.NaN, entered: row, renewed: row, isShared };
+  if (allowsOverlap(spec)) {
+    holders.delete(holder);
+    joinHolders(state, second, holders);
+  } else replaceHolders(state, second, holders);
+  holders.set(holder, second);
+  state.leases.push(second);
+}
+
+function replaceHolders(state: State, second: Lease, holders: ReadonlyMap<string, Lease>): void {
+  const { history } = state;
+  const { node, entered: row } = second;
   const late = lateEntriesOf(history).get(row);
   // Its grant shows that the lease could have run out before the next holder entered.
   const isFormer = late !== undefined && hasOutlastedLease(state, late.grant, late.replaced);
@@ -139,13 +175,36 @@ function onEnter(state: State, row: number): void {
     if (isInside(state, first, row))
       state.overlaps.push({ first, second, renewed: first.renewed, expiry: expiryOf(state, first) });
   }
-  holders.set(node, second);
-  state.leases.push(second);
+}
+
+/** Compares a lease with the others of a lock whose sections may overlap. `holders` loses those that no longer matter. */
+function joinHolders(state: State, second: Lease, holders: Map<string, Lease>): void {
+  const { history, spec } = state;
+  const row = second.entered;
+  // Guarded work is compared with the leases that are open, and an answer also with the last one of its node that has ended.
+  const endTimeOf = (lease: Lease) => endOf(history, lease, expiryOf(state, lease));
+  const ended = [...holders].filter(([, lease]) => !isInside(state, lease, row));
+  for (const own of Map.groupBy(ended, ([, { node }]) => node).values())
+    for (const [holder] of own.sort(([, a], [, b]) => endTimeOf(a) - endTimeOf(b)).slice(0, -1)) holders.delete(holder);
+  const others = [...holders.values()];
+  const inside = others.filter((first) => isInside(state, first, row));
+  for (const first of others) if (excludeEachOther(first, second)) first.replaced ??= row;
+  for (const crowd of findCrowds(spec, second, inside)) {
+    // A permit can have been taken only from a holder that is paused. Among too many of those, it is unknown from which.
+    const paused = crowd.rivals.filter(({ node }) => isPausedAt(history, node, row));
+    if (crowd.rivals.length - paused.length === crowd.needed - 1) for (const first of paused) first.replaced ??= row;
+    for (const first of crowd.rivals)
+      state.overlaps.push({ first, second, renewed: first.renewed, expiry: expiryOf(state, first), crowd });
+  }
 }
 
 /** A node may report that it leaves whenever it steps down, and also for a lease that it has replaced with a newer one. */
-function onLeave({ history, spec, holders }: State, row: number): void {
-  const lease = holders.get(lockAt(history, spec, row))?.get(nodeAt(history, row));
+function onLeave(state: State, row: number): void {
+  const { history, spec } = state;
+  const holders = state.holders.get(lockAt(history, spec, row)) ?? new Map<string, Lease>();
+  const isOwnOpen = (one: Lease) => one.process === history.process[row] && isInside(state, one, row);
+  const isUnnumbered = allowsOverlap(spec) && history.body(row).request === undefined;
+  const lease = holders.get(holderAt(state, row)) ?? (isUnnumbered ? holders.values().find(isOwnOpen) : undefined);
   if (lease?.process !== history.process[row] || tokenAt(history, row)! < tokenAt(history, lease.entered)!) return;
   lease.left ??= row;
 }
@@ -185,8 +244,8 @@ function checkGuardedWork(state: State, row: number): void {
       ? lockAt(history, spec, row)
       : undefined;
   const own = (named === undefined ? [...state.holders.values()] : [state.holders.get(named)])
-    .flatMap((holders) => holders?.get(node) ?? [])
-    .filter((lease) => isAnswer || lease.process === history.process[row]);
+    .flatMap((holders) => [...(holders?.values() ?? [])])
+    .filter((lease) => lease.node === node && (isAnswer || lease.process === history.process[row]));
   // An answer needs the lock at some time since its request.
   const since = isAnswer ? history.ref[row] : row;
   // `held` are the leases that the node had not given up. One of them is valid unless it had been replaced or had run out. Work

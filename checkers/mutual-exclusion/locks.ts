@@ -1,6 +1,6 @@
 import { createHappensBefore } from '../../src/history/happens-before.js';
-import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History, Process } from '../../src/history/history.js';
+import type { MutualExclusionSpec } from '../../src/history/lock-spec.js';
 import { traitsOf } from '../../src/history/traits.js';
 import type { Findings } from '../base/checker.js';
 import { createFindings, extendFindings, step } from '../base/findings.js';
@@ -11,6 +11,8 @@ import { formatIncarnation, isAlive, nodeAt, runMilestonesOf } from '../evidence
 import { whyNoFinalState } from '../evidence/faults/preconditions.js';
 import { actorAt, UNKNOWN_MEMBER } from '../evidence/members/asked-members.js';
 import { requireCertainOrder, warnStillActive } from '../evidence/members/member-order.js';
+import { allowsOverlap } from './capacity.js';
+import { createHolderCheck } from './concurrent-holders.js';
 import { findMissedContention } from './contention.js';
 import { describeStarvation, mayHaveEntered, mayNeedNoLock, showsAllCausality, UNKNOWN_SERVER } from './members.js';
 import { checkPhysicalOverlaps, requestSteps } from './physical-overlap.js';
@@ -33,16 +35,19 @@ import { checkTokens, isFencedEvent } from './tokens.js';
  * Each bad enter is reported once: as `physical-overlap` if the other node was still inside in history order, or as
  * `overlap` if the two were apart only by chance. `request-order` compares only sections that are causally ordered.
  * `stale-reply` identifies a cause, so it is reported in addition to the overlap that it leads to.
+ *
+ * If some sections may overlap, concurrent-holders.ts compares them instead.
  */
 export function checkLocks(history: History, spec: MutualExclusionSpec, ruleNames: readonly string[]): Findings {
   const state = createState(history, spec);
   const { reader, must, may, replies, unreported, silent } = state;
+  const checkHolders = allowsOverlap(spec) ? createHolderCheck(state, spec) : undefined;
   for (let row = 0; row < history.length; row++) {
     must.step(row);
     may?.step(row);
     replies?.step(row);
     const section = reader.step(row);
-    if (section?.entered === row) onEnter(state, section);
+    if (section?.entered === row) onEnter(state, section, checkHolders);
     else if (section !== undefined) {
       state.waiting++;
       replies?.onRequest(section);
@@ -111,11 +116,12 @@ function createState(history: History, spec: MutualExclusionSpec) {
   });
 }
 
-function onEnter(state: State, section: CriticalSection): void {
+function onEnter(state: State, section: CriticalSection, checkHolders?: (section: CriticalSection) => void): void {
   if (section.requested !== undefined) state.waiting--;
   if (state.waiting > 0) state.contended++;
   const holders = state.latestByLock.getOrInsertComputed(section.lock, () => new Map<string, CriticalSection>());
-  checkExclusion(state, section, holders);
+  if (checkHolders === undefined) checkExclusion(state, section, holders);
+  else if (!state.unreported.leave.has(section.node)) checkHolders(section);
   holders.set(section.node, section);
   state.latest.set(section.node, section);
   if (state.replies === undefined) return;

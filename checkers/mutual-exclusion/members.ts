@@ -13,6 +13,7 @@ import {
   mayBeReordered,
   memberEvidenceOf,
 } from '../evidence/members/member-order.js';
+import { isExclusive, permitsOf } from './capacity.js';
 import { describeUnreadLeave } from './printed.js';
 import type { CriticalSection } from './sections.js';
 
@@ -49,8 +50,10 @@ export function whySectionsAreUnordered(history: History, sections: readonly Cri
   if (header.host !== 'sim' || memberEvidenceOf(history) === undefined) return undefined;
   const instant = sections.filter(({ entered, left }) => left !== undefined && time[entered!] === time[left]);
   const byMoment = Map.groupBy(instant, ({ entered, lock }) => `${time[entered!]} ${lock}`);
-  for (const [first, ...others] of byMoment.values()) {
-    const second = others.find(({ node }) => node !== first.node);
+  const hasPermits = permitsOf(header.spec.mutualExclusion!) < Infinity;
+  for (const together of byMoment.values()) {
+    const first = together.find(isExclusive) ?? together[0];
+    const second = together.find(({ node }) => node !== first.node && (hasPermits || isExclusive(first)));
     if (second !== undefined)
       return `${first.node} and ${second.node} reported whole critical sections at the same instant (event ${second.entered}). Flush each line, and stay inside for a few milliseconds`;
   }

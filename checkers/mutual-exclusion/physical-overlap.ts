@@ -2,6 +2,7 @@ import type { History } from '../../src/history/history.js';
 import { type Diagnosis, type FindingsBuilder, step } from '../base/findings.js';
 import type { ViolationStep } from '../base/verdict.js';
 import { formatIncarnation } from '../evidence/events/incarnations.js';
+import { formatAccess, formatBrokenLimit, formatHolders, keepCrowded } from './capacity.js';
 import { formatPrintHint, wasReleasedBy, whyOverlapIsUncertain, whySectionsAreUnordered } from './members.js';
 import {
   isPrintedHandover,
@@ -20,24 +21,55 @@ export function checkPhysicalOverlaps<Overlap extends SectionOverlap>(
   explain: (history: History, overlap: Overlap) => Diagnosis = explainOverlap,
 ): void {
   const { history } = findings;
-  const unreleased = recorded.filter(({ first, second }) => !wasReleasedBy(history, first, second));
-  const overlaps = unreleased.filter((overlap) => !isPrintedHandover(history, overlap));
+  const unreleased = keepCrowded(recorded.filter(({ first, second }) => !wasReleasedBy(history, first, second)));
+  const overlaps = keepCrowded(unreleased.filter((overlap) => !isPrintedHandover(history, overlap)));
   if (overlaps.length < unreleased.length)
     findings.qualify(
       'a member printed that it left just after the next had entered, and is assumed to have released the lock first',
     );
   noteInstantSections(findings, sections);
+  const groups = [...Map.groupBy(overlaps, (overlap) => overlap.crowd ?? overlap).values()];
+  const oldestOfEach = groups.map(([oldest]) => oldest);
   const misplaced =
     overlaps.length === 0
       ? undefined
-      : (whyEnterMayBeEarly(history, sections, overlaps) ?? whyLeaveMayBeLate(history, sections, overlaps));
-  for (const overlap of overlaps) {
-    const doubt = whyOverlapIsUncertain(history, overlap.first, overlap.second) ?? misplaced;
-    if (doubt === undefined) findings.lazyViolation('physical-overlap', () => explain(history, overlap));
-    else findings.unjudged('physical-overlap', 'ambiguous', doubt);
+      : (whyEnterMayBeEarly(history, sections, groups.map(findFarthestLeaves)) ??
+        whyLeaveMayBeLate(history, sections, oldestOfEach));
+  for (const group of groups) {
+    const doubts = group.map(({ first, second }) => whyOverlapIsUncertain(history, first, second) ?? misplaced);
+    const certain = keepCrowded(group.filter((_, i) => doubts[i] === undefined));
+    if (certain.length === 0) findings.unjudged('physical-overlap', 'ambiguous', doubts.find(Boolean)!);
+    else if (certain[0].crowd === undefined)
+      findings.lazyViolation('physical-overlap', () => explain(history, certain[0]));
+    else findings.lazyViolation('physical-overlap', () => explainCrowd(history, certain));
   }
   const unordered = whySectionsAreUnordered(history, sections);
   if (unordered !== undefined) findings.unjudged('physical-overlap', 'ambiguous', unordered);
+}
+
+/** If the sections of a crowd have only waited for each other, the last one leaves at least a turn after the first. */
+function findFarthestLeaves(group: readonly SectionOverlap[]): SectionOverlap {
+  if (group.length === 1) return group[0];
+  const sections = [...group.map(({ first }) => first), group[0].second];
+  const byLeave = sections.sort((a, b) => (a.left ?? Number.MAX_VALUE) - (b.left ?? Number.MAX_VALUE));
+  return { first: byLeave[0], second: byLeave.at(-1)! };
+}
+
+function explainCrowd(history: History, overlaps: readonly SectionOverlap[]): Diagnosis {
+  const [{ second }] = overlaps;
+  const rivals = overlaps.map(({ first }) => first).sort((a, b) => a.entered! - b.entered!);
+  const holders = [...rivals, second];
+  const limit = formatBrokenLimit(history, history.header.spec.mutualExclusion!, holders);
+  const formatEntry = (section: CriticalSection) =>
+    `${formatIncarnation(history, section.process)} enters${formatAccess(section)}`;
+  return [
+    `${formatHolders(history, holders)} were in the critical section${formatLock(second)} at the same time, but ${limit}.${formatPrintHint(history, rivals[0])}`,
+    ...rivals.map((first) => step(formatEntry(first), first.entered)),
+    step(
+      `${formatEntry(second)} before ${rivals.length > 1 ? 'any of them' : 'that section'} has ended`,
+      second.entered,
+    ),
+  ];
 }
 
 export function explainOverlap(history: History, { first, second }: SectionOverlap): Diagnosis {

@@ -16,8 +16,8 @@
  */
 
 import { findFaultKind } from '../../src/history/fault-kinds.js';
-import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import type { MutualExclusionSpec } from '../../src/history/lock-spec.js';
 import { readNamedField } from '../../src/history/rename.js';
 import { firstAbove } from '../../src/support/numbers.js';
 import type { FindingsBuilder } from '../base/findings.js';
@@ -28,6 +28,7 @@ import { rowsOfKind } from '../evidence/events/event-index.js';
 import { faultInstancesOf } from '../evidence/faults/fault-impact.js';
 import type { MemberEvent } from '../evidence/members/member-events.js';
 import { isPrintedEvent, memberEvidenceOf } from '../evidence/members/member-order.js';
+import { allowsOverlap, type Crowd } from './capacity.js';
 import type { CriticalSection } from './sections.js';
 
 const kindOf = ({ body }: MemberEvent) => String(body!.kind);
@@ -35,6 +36,8 @@ const kindOf = ({ body }: MemberEvent) => String(body!.kind);
 export interface SectionOverlap {
   first: CriticalSection;
   second: CriticalSection;
+  /** Set if some sections may overlap. The overlaps of one crowd are a violation only together. */
+  crowd?: Crowd;
 }
 
 /**
@@ -235,11 +238,11 @@ export function whyLeaveMayBeLate(
   if (overlaps.some((overlap) => timeAloneOf(overlap) < turn)) return undefined;
 
   // 2. A section without a line for leaving is not among `overlaps`, so test the same on successive lines for entering. Those are
-  // rivals only if there is a single lock, and a section has one such line.
+  // rivals only if there is a single exclusive lock, and a section has one such line.
   const { time, process } = history;
   const enters = rowsOfKind(history, 'node', history.header.spec.mutualExclusion!.enter);
   const hasOneEnterEach = enters.length < 2 * waitStarts.size;
-  const hasOneLock = sections.every(({ lock }) => lock === '');
+  const hasOneLock = sections.every(({ lock }) => lock === '') && !allowsOverlap(history.header.spec.mutualExclusion!);
   const followsRivalTooSoon = (row: number, i: number) =>
     i > 0 && process[row] !== process[enters[i - 1]] && time[row] - time[enters[i - 1]] < turn;
   if (hasOneEnterEach && hasOneLock && enters.some(followsRivalTooSoon)) return undefined;

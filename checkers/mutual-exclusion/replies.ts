@@ -1,4 +1,4 @@
-import type { MutualExclusionSpec } from '../../src/history/header.js';
+import type { MutualExclusionSpec } from '../../src/history/lock-spec.js';
 import { type FindingsBuilder, step } from '../base/findings.js';
 import { consumptionOf, createConsumptionCursor } from '../evidence/events/consumption.js';
 import { formatIncarnation } from '../evidence/events/incarnations.js';

@@ -6,24 +6,27 @@
  *     event 12   n1 leave       {node: n1, request: 1, requested: 3, entered: 8, left: 12}
  *     event 15   n1 leave       a violation, because n1 is not inside
  *
+ * If sections may overlap, a node may be inside several. A leave then ends the one with its `request`, or else the oldest.
+ *
  * A program need not report every kind of event. If n1 never reports a request, its enter without one is no violation, and the rules
  * about requests are not checked. So `findUnreportedSectionEvents` runs first, and `createSectionReader` takes its result.
  */
 
-import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import type { MutualExclusionSpec } from '../../src/history/lock-spec.js';
 import { readNamedField } from '../../src/history/rename.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { type FindingsBuilder, step } from '../base/findings.js';
+import { rowsOfKind } from '../evidence/events/event-index.js';
 import { formatIncarnation } from '../evidence/events/incarnations.js';
 import { nodesNeverReporting, nodesOmittingEvent } from '../evidence/events/omitted-events.js';
 import { isAdapterEvent, isPrintedEvent } from '../evidence/members/member-order.js';
+import { allowsOverlap, createModeReader, type Holder } from './capacity.js';
 
 /**
  * One request for the critical section. `requested`, `entered` and `left` are events, absent if they never happened.
  */
-export interface CriticalSection {
-  process: number;
+export interface CriticalSection extends Holder {
   node: string;
   /** The JSON text of the lock's name, or empty if the system has one lock. */
   lock: string;
@@ -103,23 +106,25 @@ function findNodesEnteringWithout(history: History, spec: MutualExclusionSpec, k
  * in the order request, enter, leave (`request-enter-leave`).
  */
 export function createSectionReader(
-  { history, lazyViolation, unjudged }: FindingsBuilder,
+  findings: FindingsBuilder,
   spec: MutualExclusionSpec,
   unreported: ReturnType<typeof findUnreportedSectionEvents>,
   skipped: ReadonlySet<number>,
 ) {
+  const { history, lazyViolation } = findings;
+  const isSharedAt = createModeReader(findings, spec, rowsOfKind(history, 'node', spec.enter));
   const [request, enter, leave] = [spec.request, spec.enter, spec.leave].map((k = '') => history.kindOf('node', k));
   const sections: CriticalSection[] = [];
   /** For each process, its use of each lock. */
   const users = history.processes.map(() => new Map<string, LockUser>());
-  /** For each process, the number of locks that it holds. */
+  /** For each process, the number of sections that it is inside. */
   const held = history.processes.map(() => 0);
 
   function reportMisstep(row: number, problem: string, before?: number): void {
     const node = formatIncarnation(history, history.process[row]);
     // Without an earlier event that contradicts this one, a line may only have been missed.
     if (before === undefined && isPrintedEvent(history, row))
-      return unjudged(
+      return findings.unjudged(
         'request-enter-leave',
         'ambiguous',
         `by its printed lines, ${node} ${problem} (event ${row}). A pattern may miss a line, or match too many`,
@@ -151,7 +156,9 @@ export function createSectionReader(
   }
 
   function onEnter(user: LockUser, number: number, row: number): CriticalSection {
-    const { process, inside } = user;
+    const { process } = user;
+    // An exclusive lock has one section, which a second enter replaces.
+    const inside = allowsOverlap(spec) ? undefined : user.inside.pop();
     const { participant } = history.processes[process];
     const requested = user.byNumber.get(number);
     if (inside !== undefined && !unreported.leave.has(participant))
@@ -163,14 +170,15 @@ export function createSectionReader(
     const isFirstEnterOfRequest = requested !== undefined && requested.entered === undefined;
     const section = isFirstEnterOfRequest ? requested : open(user, number);
     section.entered = row;
+    section.isShared = isSharedAt(row);
     if (inside === undefined) held[process]++;
-    user.inside = section;
+    user.inside.push(section);
     return section;
   }
 
   function onLeave(user: LockUser, number: number | undefined, row: number): void {
-    const current = user.inside;
-    user.inside = undefined;
+    const index = user.inside.findIndex((section) => section.request === number);
+    const [current] = user.inside.splice(Math.max(index, 0), 1);
     if (current === undefined) return reportMisstep(row, 'left the critical section without being inside');
     held[user.process]--;
     current.left = row;
@@ -202,6 +210,7 @@ export function createSectionReader(
         process,
         lock,
         byNumber: new Map(),
+        inside: [],
         requests: 0,
         enters: 0,
       }));
@@ -218,8 +227,8 @@ interface LockUser {
   process: number;
   lock: string;
   byNumber: Map<number, CriticalSection>;
-  /** The section that it is currently inside. */
-  inside?: CriticalSection | undefined;
+  /** The sections that it is currently inside, oldest first. */
+  inside: CriticalSection[];
   /** These number the events that have no `request` field. */
   requests: number;
   enters: number;

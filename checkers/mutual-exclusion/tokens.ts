@@ -1,5 +1,5 @@
-import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import type { MutualExclusionSpec } from '../../src/history/lock-spec.js';
 import { readNamedField } from '../../src/history/rename.js';
 import { isExactNumber } from '../../src/support/exact-numbers.js';
 import { type FindingsBuilder, step } from '../base/findings.js';
@@ -54,7 +54,7 @@ function readUses(history: History, kinds: readonly string[]): TokenUse[] {
 
 /** The guarded events in which a resource reports that it has accepted a token, by their index. */
 const fencedEventsOf = oncePerHistory((history): ReadonlyMap<number, TokenUse> => {
-  const { token, enter, guards } = history.header.spec.mutualExclusion!;
+  const { token, enter = '', guards } = history.header.spec.mutualExclusion!;
   if (token === undefined) return new Map();
   /** For each lock and token: the first entry of each node with it. */
   const holders = new Map<string, Map<string, number>>();
@@ -102,7 +102,7 @@ function listNewTokens(uses: readonly TokenUse[]): TokenNeed[] {
 
 /** The entries into the critical section. */
 const entriesOf = oncePerHistory((history): Entry[] => {
-  const { token: field, enter } = history.header.spec.mutualExclusion!;
+  const { token: field, enter = '' } = history.header.spec.mutualExclusion!;
   if (field === undefined) return [];
   const uses = readUses(history, [enter]);
   const findGrant = createGrantFinder(history, listNewTokens(uses));

@@ -20,6 +20,8 @@ export interface HappensBefore {
    * `process`.
    */
   knows(process: number, other: number, position: number): boolean;
+  /** Returns `knows` for the latest own event of `process`. Later steps do not change it. */
+  pastOf(process: number): (other: number, position: number) => boolean;
 }
 
 /**
@@ -88,6 +90,10 @@ export function createHappensBefore(
     },
     vector: (p) => vectors[p] ?? new Int32Array(width),
     knows: (p, other, position) => vectors[p] !== undefined && vectors[p]![columns[other]!]! > position,
+    pastOf(p) {
+      const vector = vectors[p]?.slice();
+      return (other, position) => vector !== undefined && vector[columns[other]!]! > position;
+    },
   };
 }
 

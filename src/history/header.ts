@@ -1,5 +1,6 @@
 import type { AtomicCommitSpec, ConsensusSpec } from './consensus-spec.js';
 import type { Conditions, FaultModel } from './fault-classes.js';
+import type { MutualExclusionSpec } from './lock-spec.js';
 import type { Meanings } from './meaning-spec.js';
 import type { PrintedDamage } from './printed-damage.js';
 import type { SnapshotSpec } from './snapshot-spec.js';
@@ -256,35 +257,6 @@ export interface LamportClockSpec {
   broadcast?: 'shared-tick' | 'own-ticks';
   /** The local events that report a receive. Their clock should be max(the node's clock, the message's clock) + 1. */
   receives?: string[];
-}
-
-/**
- * A mutual exclusion protocol. `request`, `enter` and `leave` name local events. Each may have a `request` field: the
- * number of the request within the node's incarnation. Without it, a node's requests are taken to be granted in order.
- */
-export interface MutualExclusionSpec {
-  request?: string;
-  enter: string;
-  /** Only a lease with a duration may lack it. */
-  leave?: string;
-  /**
-   * If set, sections are ordered by time instead of messages. With a duration such as `2s`, a section also ends that long
-   * after its latest `enter`.
-   */
-  lease?: true | string;
-  /** The field of `enter` with a fencing token, which must grow from holder to holder. */
-  token?: string;
-  /** If there are several independent locks, the field of the local events that names the lock. */
-  key?: string;
-  /** If present, requests must be granted in (clock, node) order, as in Lamport 1978. */
-  order?: 'lamport';
-  /** The messages that request, grant and release the critical section. */
-  messages?: { request: string; reply: string; release?: string };
-  /**
-   * The `messages` and local `events` that a node may emit only inside the critical section. `answers` lists the
-   * replies to client requests that each require their own critical section.
-   */
-  guards?: { messages?: string[]; events?: string[]; answers?: string[] };
 }
 
 /** A ledger that is a hash chain of blocks. */

@@ -1,4 +1,4 @@
-import type { CheckRequest } from '../../../src/history/header.js';
+import type { CheckRequest, SystemSpec } from '../../../src/history/header.js';
 
 /** The fields of an operation that a checker reads. Besides these, any operation may have the argument `key`. */
 export interface OperationFields {
@@ -32,6 +32,15 @@ const OPERATIONS_BY_CHECK: Readonly<Record<string, Operations>> = {
 export const STORE_OPERATION_FIELDS: ReadonlyMap<string, OperationFields> = new Map(
   Object.entries({ ...OPERATIONS_BY_MODEL.register, ...OPERATIONS_BY_MODEL.map, ...OPERATIONS_BY_CHECK.set }),
 );
+
+/** Returns the operations that a check reads if clients hold the lock of `mutualExclusion`. Otherwise it returns undefined. */
+export function lockOperationsReadBy(
+  check: string,
+  { mutualExclusion: lock }: Pick<SystemSpec, 'mutualExclusion'>,
+): ReadonlyMap<string, OperationFields> | undefined {
+  if (check !== 'mutual-exclusion' || lock === undefined || lock.enter !== undefined) return undefined;
+  return new Map(Object.entries({ acquire: { args: lock.shared?.split('.', 1) ?? [] }, release: {} }));
+}
 
 /** Returns the operations that a built-in check recognizes by name in a user's system. Most checks have none. */
 export function operationsReadBy({

@@ -177,7 +177,7 @@ function* findSectionEvents(history: History): Iterable<EventOmission> {
   const spec = history.header.spec.mutualExclusion;
   if (spec?.messages === undefined || spec.request === undefined || spec.lease !== undefined) return;
   const { request, release } = spec.messages;
-  const impliedByRelease = release === undefined ? [] : [spec.enter, spec.leave!].map((kind) => [kind, release]);
+  const impliedByRelease = release === undefined ? [] : [spec.enter!, spec.leave!].map((kind) => [kind, release]);
   for (const [kind, type] of [[spec.request, request], ...impliedByRelease])
     for (const row of withoutEvent(history, kind, sendsOfType(history, type), 'request')) {
       const number = history.body(row).request;

@@ -5,7 +5,11 @@ import { traitsOf } from '../../../src/history/traits.js';
 import type { Checker, Findings } from '../../base/checker.js';
 import { blameSystemFile, endSentence, unsupportedFindings } from '../../base/findings.js';
 import { isOpenBank } from '../../evidence/calls/open-bank.js';
-import { operationsReadBy, STORE_OPERATION_FIELDS } from '../../evidence/calls/operation-fields.js';
+import {
+  lockOperationsReadBy,
+  operationsReadBy,
+  STORE_OPERATION_FIELDS,
+} from '../../evidence/calls/operation-fields.js';
 import { findFileMistake } from './file-mistakes.js';
 import {
   describeOpaqueSetup,
@@ -79,7 +83,7 @@ function checkWithKnownFields(
   check: (history: History) => Findings,
 ): Findings {
   const { header } = history;
-  const known = operationsReadBy({ name: checker.name, options });
+  const known = lockOperationsReadBy(checker.name, header.spec) ?? operationsReadBy({ name: checker.name, options });
   if (known.size === 0 || checker.usesModel || !traitsOf(header.spec).hasOwnOperations) return check(history);
 
   const findings = check(history);

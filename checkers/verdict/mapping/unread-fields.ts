@@ -132,9 +132,9 @@ export function findUnreadFields(
 /** A result with more values, such as a version, is not a status. */
 export const MAX_STATUS_VALUES = 4;
 
-/** Whether the checker takes `{ok: false}` to mean that an operation had no effect. Only linearizability does, and not for transactions. */
+/** Whether the checker takes `{ok: false}` to mean that an operation had no effect. Only these two do, and not for transactions. */
 function readsOk(checker: string, calls: readonly MappedCall[]): boolean {
-  return checker === 'linearizability' && calls[0]?.means !== 'txn';
+  return ['linearizability', 'mutual-exclusion'].includes(checker) && calls[0]?.means !== 'txn';
 }
 
 interface UnreadField {

@@ -26,7 +26,7 @@ import { listTestedOperations, rejectInvalidRequests } from './invalid-requests.
 import { useOneClient } from './one-client.js';
 import { interruptRecovery } from './restarts.js';
 import { retryLate } from './retries.js';
-import { contendForKeys, loseReplies, repeatRequests, runLong, useOtherSize } from './unusual-loads.js';
+import { contendForKeys, crowdLock, loseReplies, repeatRequests, runLong, useOtherSize } from './unusual-loads.js';
 import {
   addUnknownFields,
   dumpLaterPage,
@@ -53,6 +53,7 @@ const VARIATIONS: readonly ((basis: EdgeBasis) => Edge[])[] = [
   useOneClient,
   runLong,
   contendForKeys,
+  crowdLock,
   loseReplies,
   addUnknownFields,
   useLargeNumbers,

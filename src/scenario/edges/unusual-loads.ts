@@ -1,5 +1,6 @@
 /** Workloads that are unusual in one way: their length, their number of nodes, or what happens to the clients' messages. */
 
+import { countContendingClients } from '../../history/lock-spec.js';
 import { CHECKS_OF_ONE_CLIENT, declaresMeaning, meaningOf } from '../../history/meaning.js';
 import { findBoundary } from '../../system/clients/transactions.js';
 import {
@@ -41,7 +42,13 @@ export function describeLoad(
   };
   const usual = { mix: setup.mix, amount: [1, 6], route: mayMove ? 'any' : 'own', ...patience };
   const config = findLedger(basis)?.configure(balance);
-  return { ...describeCluster(basis, { config, losesRequests }), workload: { ...usual, ...workload } };
+  const contending = Math.min(
+    countContendingClients(system.spec.mutualExclusion),
+    Number(workload.operations ?? Infinity),
+  );
+  // A scenario with a lone client is meant to have no concurrency.
+  const clients = workload.clients === 1 ? 1 : Math.max(Number(workload.clients), contending);
+  return { ...describeCluster(basis, { config, losesRequests }), workload: { ...usual, ...workload, clients } };
 }
 
 const SIZE_TITLES: Readonly<Record<number, string>> = { 1: 'a single node', 2: 'a pair of nodes', 11: 'eleven nodes' };
@@ -56,6 +63,22 @@ export function useOtherSize(basis: EdgeBasis): Edge[] {
       comment: 'Nothing may assume three nodes, or that a name has one digit.',
       requirements: findMarked(basis, 'sizes'),
       keys: { ...describeLoad(basis, { clients: count, operations }), network: NETWORK },
+    },
+  ];
+}
+
+/** The other workloads are too light to use up the permits of a semaphore, or to make readers and writers meet. */
+export function crowdLock(basis: EdgeBasis): Edge[] {
+  const contending = countContendingClients(basis.system.spec.mutualExclusion);
+  if (contending === 1) return [];
+  const clients = 2 * contending;
+  return [
+    {
+      name: 'crowded-lock',
+      title: 'more clients want the lock than it admits',
+      comment: 'Each client asks again at once.',
+      requirements: [],
+      keys: { ...describeLoad(basis, { clients, operations: 10 * clients, think: '0ms' }), network: NETWORK },
     },
   ];
 }

@@ -14,6 +14,7 @@ import { declareErrors } from './errors.js';
 import { validateFieldSchema } from './field-schemas.js';
 import { compileFinalRead, compileSetup } from './harness-requests.js';
 import { compileBalancesRead } from './ledger.js';
+import { compileLockContention } from './lock-capacity.js';
 import { applyMeanings, renameRequiredFields } from './meanings.js';
 import { loadModel } from './model.js';
 import { compileOperations } from './operations.js';
@@ -90,6 +91,7 @@ export function compileSystem(
     ...added,
     ...compileVariedSettings(source, document, { ...inherited, ...configuration, ...added }),
     ...compileNodeCounts(source, document, base),
+    ...compileLockContention(document, spec.mutualExclusion),
     name: document.name,
     says: document.description ?? base?.says ?? document.name,
     spec: { ...spec, ...checks, ...added.spec },

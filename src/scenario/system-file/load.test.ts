@@ -63,6 +63,23 @@ test.each([
     `${START}events: [locked, free]\nmutualExclusion: {enter: lockd, leave: free}`,
     '4:26 there is no event "lockd" -> locked',
   ],
+  [`${START}mutualExclusion: {permits: 3}`, '3:18 "enter" is missing'],
+  [
+    `${START}events: [a, b]\nmutualExclusion: {enter: a, leave: b, permits: 3, token: t}`,
+    '4:51 fencing tokens order holders that follow each other, but "permits" lets sections overlap',
+  ],
+  [
+    `${START}events: [a, b]\nmutualExclusion: {enter: a, leave: b, permits: 1, shared: s}`,
+    '4:48 with one permit, no shared sections may overlap',
+  ],
+  [
+    'name: mine\noperations: {acquire: {}, release: {}}\nmutualExclusion: {key: k}',
+    '3:19 "key" is about the events of nodes, but "enter" is missing',
+  ],
+  [
+    'name: mine\noperations: {acquire: {}, release: {}}\nmutualExclusion: {permits: 2}\nchecks: [{linearizability: {model: mutex}}]',
+    '4:10 the model mutex admits one holder, but mutualExclusion has "permits"',
+  ],
   [`${START}events: [lead]\nroles: {leader: {gained: lead, lost: quit}}`, '4:38 there is no event "quit"'],
   [
     `${START}messages: {ping: {}}\ndelivery: {order: fifo, messages: [pong]}`,

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { operationsReadBy } from '../../../checkers/evidence/calls/operation-fields.js';
+import { lockOperationsReadBy, operationsReadBy } from '../../../checkers/evidence/calls/operation-fields.js';
 import type { SystemSpec } from '../../history/header.js';
 import { isMoneyOperation, SESSION_CHECKS, vocabularyEntryOf } from '../../history/meaning.js';
 import type { Meanings, OperationMeaning, Rename } from '../../history/meaning-spec.js';
@@ -128,7 +128,8 @@ function findMeaning(scope: MeaningScope, name: string, { means, args }: Operati
   const isRead = [...checks].some(
     ([check, options]) => SESSION_CHECKS.includes(check) || operationsReadBy({ name: check, options }).has(name),
   );
-  return isRead && !hasAccounts(scope) ? name : undefined;
+  const isOfLock = lockOperationsReadBy('mutual-exclusion', document)?.has(name);
+  return (isRead || isOfLock) && !hasAccounts(scope) ? name : undefined;
 }
 
 function describeMeaning(name: string, definition: OperationDefinition, means: string | undefined) {

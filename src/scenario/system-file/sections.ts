@@ -1,5 +1,6 @@
 import { BANKS } from '../../banks/registry.js';
-import type { MutualExclusionSpec, SystemSpec } from '../../history/header.js';
+import type { SystemSpec } from '../../history/header.js';
+import type { MutualExclusionSpec } from '../../history/lock-spec.js';
 import { MEMBER_FIELDS } from '../../history/member-fields.js';
 import { listSectionNames, type SectionNoun } from '../../history/section-names.js';
 import { parseDuration } from '../../support/parse-duration.js';
@@ -9,6 +10,7 @@ import { unknownNameFields } from '../validate/unknown-name.js';
 import type { SystemDocument } from './definition.js';
 import { linkDelivery } from './delivery.js';
 import { mergeFieldSchemas } from './field-schemas.js';
+import { validateClientLock, validateLockCapacity } from './lock-capacity.js';
 import type { SystemFileSource } from './source.js';
 
 /** Reports a name that is not among `known`. Returns true if it is. */
@@ -52,8 +54,9 @@ export function linkSections(
       message: 'money in transit needs one account per node',
       expected: 'accounts: {perNode: BALANCE}',
     });
-  const { record, channel } = document.snapshots ?? {};
-  if ((record === undefined) !== (channel === undefined))
+  const { record, channel, marker } = document.snapshots ?? {};
+  // An algorithm without markers may wait until the channels are empty.
+  if (record === undefined ? channel !== undefined : channel === undefined && marker !== undefined)
     source.report({
       path: ['snapshots'],
       message: `"${record === undefined ? 'record' : 'channel'}" is missing`,
@@ -66,12 +69,15 @@ export function linkSections(
       expected: 'the events "record" and "channel", or a request "begin" whose reply has the snapshot',
     });
   linkDelivery(source, document, spec);
-  if (document.mutualExclusion !== undefined) linkMutualExclusion(source, document.mutualExclusion, spec);
+  if (document.mutualExclusion === undefined) return;
+  validateLockCapacity(source, document);
+  if (document.mutualExclusion.enter === undefined) validateClientLock(source, spec, operations);
+  else linkMutualExclusion(source, document.mutualExclusion, spec);
 }
 
 function linkMutualExclusion(source: SystemFileSource, section: MutualExclusionSpec, spec: SystemSpec): void {
   const { events } = spec;
-  const { order, messages, request, enter, leave, key, guards, lease, token } = section;
+  const { order, messages, request, enter = '', leave, key, guards, lease, token } = section;
   const replyTypes = Object.keys(spec.messages).filter((type) => spec.messages[type]!.answers !== undefined);
   for (const [i, type] of (guards?.answers ?? []).entries())
     requireKnownName(source, 'reply type', type, replyTypes, ['mutualExclusion', 'guards', 'answers', i]);

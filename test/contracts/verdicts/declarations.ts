@@ -215,7 +215,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   ['system.members', 'setting', 'inheritEnv'],
   ['system.members', 'setting', 'groups shards ids startOrder upgrade network adapterSimulator date'],
   ['system.members', 'setting', 'timeout'],
-  ['system.mutualExclusion', 'setting', 'key request enter leave lease token order messages guards'],
+  ['system.mutualExclusion', 'setting', 'key request enter leave lease permits shared token order messages guards'],
   ['system.mutualExclusion.messages', 'setting', 'request reply release'],
   ['system.mutualExclusion.guards', 'setting', 'messages events answers'],
   ['system.lamportClock', 'setting', 'ticks restart broadcast receives'],

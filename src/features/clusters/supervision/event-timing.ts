@@ -1,4 +1,4 @@
-import type { MutualExclusionSpec } from '../../../history/header.js';
+import type { MutualExclusionSpec } from '../../../history/lock-spec.js';
 import type { MemberHost, MemberLine } from '../members/member-host.js';
 
 /**

@@ -1,3 +1,4 @@
+import { countContendingClients } from '../../../history/lock-spec.js';
 import { CHECKS_OF_ONE_CLIENT } from '../../../history/meaning.js';
 import { traitsOf } from '../../../history/traits.js';
 import { parseDuration } from '../../../hosts/node-api/duration.js';
@@ -23,7 +24,8 @@ const READ_ONLY_CALM_SHARE = 0.3;
 export function drawWorkload(draw: Draws, pilot: Scenario, setup: SearchSetup, profile: SystemProfile, scale: number) {
   const { operationsPerScale, longestScaleMs = Infinity, minClients, assumesFailover, redirects } = profile.shape.load;
   const perNode = draw.pick(profile.failoverMessages.length > 0 || assumesFailover ? [2, 3, 4] : [1, 2, 3]);
-  const clients = setup.clients ?? Math.max(setup.nodes * perNode, minClients);
+  const contending = countContendingClients(pilot.definition.spec.mutualExclusion);
+  const clients = setup.clients ?? Math.max(setup.nodes * perNode, minClients, contending);
   const usual = draw.pick(operationsPerScale) * Math.max(1, scale / longestScaleMs);
   const mayMove = setup.anyNode === true || !pilot.checks.some(({ name }) => CHECKS_OF_ONE_CLIENT.includes(name));
   const redirect = redirects === true && mayMove && profile.answeredShare < 1;

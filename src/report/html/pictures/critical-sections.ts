@@ -1,8 +1,9 @@
 import type { Violation } from '../../../../checkers/base/verdict.js';
 import { rowsOfKind } from '../../../../checkers/evidence/events/event-index.js';
 import { formatIncarnation, runMilestonesOf } from '../../../../checkers/evidence/events/incarnations.js';
-import type { MutualExclusionSpec } from '../../../history/header.js';
+import { allowsOverlap } from '../../../../checkers/mutual-exclusion/capacity.js';
 import type { History } from '../../../history/history.js';
+import type { MutualExclusionSpec } from '../../../history/lock-spec.js';
 import { readNamedField } from '../../../history/rename.js';
 import { renderFigure } from './figure.js';
 import { type PictureInterval, renderIntervals } from './intervals.js';
@@ -32,7 +33,8 @@ export function findSectionOverlap(history: History, violation: Violation): [sta
 
 function listSections(history: History, { events }: Violation): Section[] {
   const spec = history.header.spec.mutualExclusion;
-  if (spec === undefined) return [];
+  // If sections may overlap, the next leave of a node need not end the section that it has just entered.
+  if (spec?.enter === undefined || allowsOverlap(spec)) return [];
   const enter = history.kindOf('node', spec.enter);
   return events.filter((row) => history.kind[row] === enter).map((row) => readSection(history, spec, row));
 }
