@@ -22,7 +22,7 @@ import { useSharedWorkers } from '../support/shared-workers.js';
 /** A register with `cas` and a slow start. */
 const CORRECT_SEED = 85;
 /** One for each of thirteen sabotages. A suite ends at its first failure, so these are cheap. */
-const SABOTAGED_SEEDS = [7, 9, 10, 11, 13, 38, 57, 133, 135, 136, 138, 147, 158];
+const SABOTAGED_SEEDS = [7, 9, 10, 11, 13, 38, 47, 57, 133, 136, 138, 158, 174];
 
 useSharedWorkers();
 
@@ -44,6 +44,15 @@ test.each([
   ['a ledger of deposits alone fails if it books a retry again', 3038, 'late-retries', 'books a retry again'],
   ['a store with interactive transactions fails if it allows write skew', 266, 'contention', 'allows write skew'],
   ['a ledger fails if it loses the batch that a crash interrupts', 6, 'recovery', 'replies before it writes its batch'],
+  ['a semaphore passes', 144, 'crowded-lock', undefined],
+  [
+    'a shared lock that clients hold fails if a reader joins a writer',
+    237,
+    'crowded-lock',
+    'lets a reader join a writer',
+  ],
+  ['snapshots that stop the world pass', 50, 'long-run', undefined],
+  ['collected snapshots fail if a transfer is in the wrong channel', 147, 'long-run', 'misfiles a transfer in flight'],
 ] as const)('%s', async (_, seed, scenario, sabotage) => {
   const system = { ...chooseBlueprint(seed), host: 'inside' as const, sabotage };
   const { wrongVerdict } = await trySystem(system, { only: [`reference-edge-${scenario}`] });

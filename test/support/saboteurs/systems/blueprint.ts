@@ -46,6 +46,10 @@ export type SabotageName =
   | 'replies before it writes its batch'
   | 'skips a message'
   | 'invents a message'
+  | 'grants a permit too many'
+  | 'lets a reader join a writer'
+  | 'records after a later transfer'
+  | 'misfiles a transfer in flight'
   | 'reuses a fencing token';
 
 export interface OperationBlueprint {
@@ -95,6 +99,14 @@ export interface Blueprint {
   warmUpMs: number;
   /** A node on stdio answers `init` after this long. */
   initDelayMs: number;
+  /** The keys `permits` and `shared` of a lock or a lease. */
+  permits?: number;
+  sharedField?: string;
+  /**
+   * How snapshots are taken without markers. With `colors`, nodes report each transfer in flight, and with `counters` only what they
+   * have sent minus what they have received. A `collector` returns the channels to the client.
+   */
+  algorithm?: 'colors' | 'counters' | 'collector' | 'stop-the-world';
   sabotage?: SabotageName;
 }
 
@@ -122,6 +134,8 @@ export const isService = (host: HostKind): boolean => host.endsWith('-service');
 
 export const hasOperation = ({ operations }: Pick<Blueprint, 'operations'>, ...kinds: string[]): boolean =>
   operations.some(({ kind }) => kinds.includes(kind));
+
+export const isExclusiveLock = ({ permits, sharedField }: Blueprint): boolean => (permits ?? sharedField) === undefined;
 
 /** A lease must outlast a round trip, however short the other timers are. */
 export const leaseMsOf = ({ timerMs }: Blueprint): number => Math.min(Math.max(timerMs, 500), 5000);

@@ -1,6 +1,7 @@
 import { type Architecture, type Blueprint, EXTRAS, type HostKind, hasOperation, isService } from './blueprint.js';
 import { type Choices, createChoices } from './choices.js';
 import { chooseOperations } from './choose-operations.js';
+import { chooseProtocolVariant } from './choose-protocol.js';
 
 type Data = Blueprint['data'];
 
@@ -71,7 +72,7 @@ export function chooseBlueprint(seed: number): Blueprint {
   if (hasOperation(draft, 'begin')) draft.isolation = choices.oneOf('isolation', ['snapshot', 'optimistic', 'locking']);
   // Two nodes on FIFO links never hold a message back, so no run could exercise the check of their broadcast.
   if (data === 'broadcast' && draft.nodeCounts?.every((count) => count < 3)) draft.tolerates.reordering = true;
-  return { ...draft, ...chooseChecks(choices, draft) };
+  return chooseProtocolVariant(choices, { ...draft, ...chooseChecks(choices, draft) });
 }
 
 function chooseHost(choices: Choices, architecture: Architecture): HostKind {

@@ -3,7 +3,7 @@
  * store that lists only `monotonic-reads` may lose writes.
  */
 
-import { type Blueprint, hasOperation, isService, type SabotageName } from './blueprint.js';
+import { type Blueprint, hasOperation, isExclusiveLock, isService, type SabotageName } from './blueprint.js';
 import { createChoices } from './choices.js';
 
 /** Whether the file lists one of these checks. A ledger without any has the first. */
@@ -28,6 +28,12 @@ const hasSums = (system: Blueprint) => countsUpdates(system) && ['ledger', 'coun
 const checksIsolation = (system: Blueprint) =>
   hasOperation(system, 'begin') && lists(system, 'serializability', 'snapshot-consistency');
 
+const checksSnapshots = (system: Blueprint, ...algorithms: Blueprint['algorithm'][]) =>
+  system.data === 'snapshots' && lists(system, 'snapshot-consistency') && algorithms.includes(system.algorithm);
+
+/** A semaphore works with a permit fewer, and a client may keep its lock. */
+const isPlainLock = (system: Blueprint) => system.data === 'lock' && isExclusiveLock(system);
+
 /** Whether each sabotage applies to a system. */
 const SABOTAGES: Record<SabotageName, (system: Blueprint) => boolean> = {
   'stores nothing': findsLoss,
@@ -46,17 +52,22 @@ const SABOTAGES: Record<SabotageName, (system: Blueprint) => boolean> = {
     isOneOf(system, 'replicas', 'causal') &&
     system.replication !== 'synchronous' &&
     lists(system, 'read-your-writes', 'monotonic-reads', 'causal-order'),
-  'leaves a key locked': (system) => system.data === 'lock' || !isOneOf(system, 'peers'),
+  'leaves a key locked': (system) => isPlainLock(system) || !isOneOf(system, 'peers'),
   'has a split brain': (system) =>
-    system.data === 'lock' ||
+    isPlainLock(system) ||
     (isOneOf(system, 'primary', 'shards', 'replicas') && system.follower !== 'refuses' && countsUpdates(system)),
   'forgets at a restart': (system) => system.tolerates.crashes === true && findsLoss(system),
   'replies before it writes its batch': (system) =>
     system.tolerates.crashes === true && findsLoss(system) && !isOneOf(system, 'failover') && !isService(system.host),
   'skips a message': (system) =>
-    system.data === 'broadcast' || (system.data === 'snapshots' && lists(system, 'snapshot-consistency')),
+    system.data === 'broadcast' || checksSnapshots(system, undefined, 'colors', 'collector', 'stop-the-world'),
   'invents a message': (system) => system.data === 'broadcast',
-  'reuses a fencing token': (system) => system.data === 'lease',
+  'reuses a fencing token': (system) => system.data === 'lease' && isExclusiveLock(system),
+  'grants a permit too many': (system) => system.permits !== undefined,
+  'lets a reader join a writer': (system) => system.sharedField !== undefined,
+  'records after a later transfer': (system) => checksSnapshots(system, 'counters'),
+  'misfiles a transfer in flight': (system) =>
+    checksSnapshots(system, 'colors', 'collector') && !system.nodeCounts?.includes(2),
   'loses an update to a race': (system) => system.data === 'transactions' && lists(system, 'serializability'),
   'allows write skew': (system) => hasOperation(system, 'begin') && lists(system, 'serializability'),
   // An optimistic store finds that out at the commit, unless the transaction only reads.

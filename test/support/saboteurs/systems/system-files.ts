@@ -4,6 +4,8 @@ import { compiledEntry } from '../../../../src/support/package-root.js';
 import {
   type Blueprint,
   type Fields,
+  hasOperation,
+  isExclusiveLock,
   isRead,
   isService,
   leaseMsOf,
@@ -63,9 +65,13 @@ function describeHost({ host }: Blueprint): Fields {
     : { members: { command, ready: 'ready', groups: { broker: { use: 'nats' } } } };
 }
 
-function describeOperation({ host, has, data, names }: Blueprint, operation: OperationBlueprint): Fields {
+function describeOperation({ host, has, data, names, sharedField }: Blueprint, operation: OperationBlueprint): Fields {
   const { kind, name, request, replyType, rename, args, words } = operation;
-  if (kind === 'work') return args.key === undefined ? {} : { args: toNestedGenerator(names.lock!, args.key) };
+  if (kind === 'work') {
+    const key = args.key === undefined ? {} : toNestedGenerator(names.lock!, args.key);
+    const all = { ...key, ...(sharedField && { [sharedField]: 'boolean' }) };
+    return Object.keys(all).length === 0 ? {} : { args: all };
+  }
   const mapsMissingKey =
     has.missingKeyError && (data === 'register' || data === 'map') && isRead(kind) && kind !== 'scan';
   return {
@@ -90,25 +96,34 @@ function describeCheck({ data }: Blueprint, check: string): unknown {
 }
 
 function describeProtocol(system: Blueprint): Fields {
-  const { data, names, has, hasKeys, operations } = system;
+  const { data, names, has, hasKeys, operations, permits, sharedField, algorithm } = system;
   const { want, enter, leave, stored, token, lock, deliver, chat, coins, marker, record, channel } = names;
-  const section = { ...(has.requestEvent && { request: want }), enter, leave };
+  const capacity = { ...(permits && { permits }), ...(sharedField && { shared: sharedField }) };
+  if (hasOperation(system, 'acquire')) return { mutualExclusion: capacity };
+  const section = { ...(has.requestEvent && { request: want }), enter, leave, ...capacity };
   const events = [...(has.requestEvent ? [want] : []), enter, leave];
   if (data === 'lock') {
     const guards = { answers: [`${operations[0]!.name}_ok`] };
     return { events, mutualExclusion: { ...section, ...(hasKeys && { key: lock }), ...(has.guards && { guards }) } };
   }
   if (data === 'lease') {
-    const lease = { lease: `${leaseMsOf(system)}ms`, token, ...(has.guards && { guards: { events: [stored] } }) };
+    const fencing = isExclusiveLock(system) && { token, ...(has.guards && { guards: { events: [stored] } }) };
+    const lease = { lease: `${leaseMsOf(system)}ms`, ...fencing };
     return { events: [...events, stored], mutualExclusion: { ...section, ...lease } };
   }
   if (data === 'broadcast')
     return { events: [deliver], delivery: { order: 'causal', messages: [chat], deliver, id: ['origin', 'n'] } };
   if (data !== 'snapshots') return {};
   const { name, request = name } = operations.find(({ kind }) => kind === 'snapshot')!;
+  const reportsChannels = algorithm !== 'collector' && algorithm !== 'stop-the-world';
   return {
-    events: [record, channel],
+    events: [record, ...(reportsChannels ? [channel] : [])],
     transit: { message: coins },
-    snapshots: { begin: request, ...(has.marker && { marker }), record, channel },
+    snapshots: {
+      begin: request,
+      ...(has.marker && !algorithm && { marker }),
+      record,
+      ...(reportsChannels && { channel }),
+    },
   };
 }

@@ -41,5 +41,6 @@ export function writeSystem(system: Blueprint, folder: string): string {
 export function summarizeBlueprint(system: Blueprint): string {
   const { data, architecture, host, checks, timerMs, warmUpMs, initDelayMs, sabotage } = system;
   const settings = `timers ${timerMs} ms, start ${warmUpMs + initDelayMs} ms, checks [${checks.join(', ')}]`;
-  return `${data}, ${architecture}, ${host}, ${settings}${sabotage === undefined ? '' : `, which ${sabotage}`}`;
+  const variant = [system.algorithm, system.permits && `${system.permits} permits`, system.sharedField && 'shared'];
+  return `${[data, ...variant].filter(Boolean).join(', ')}, ${architecture}, ${host}, ${settings}${sabotage === undefined ? '' : `, which ${sabotage}`}`;
 }

@@ -23,12 +23,13 @@ const ARGUMENTS: Record<string, string[]> = {
 
 /** Returns the arguments that the system's file gives an operation. One that the request lacks is undefined. */
 export function readArguments(system: Blueprint, { kind, rename, args }: OperationBlueprint, body: Fields): Fields {
-  if (kind === 'work') return system.hasKeys ? { key: getPath(body, system.names.lock!) } : {};
+  const mode = system.sharedField !== undefined && kind !== 'release' && { isShared: body[system.sharedField] };
+  if (kind === 'work') return { ...(system.hasKeys && { key: getPath(body, system.names.lock!) }), ...mode };
   const own = kind === 'add' ? [system.data === 'set' ? 'element' : 'delta'] : (ARGUMENTS[kind] ?? []);
   const names = [...own, ...(system.hasKeys && takesKey(kind) ? ['key'] : [])].filter(
     (name) => args[name] !== null && !(name === 'account' && system.data === 'snapshots'),
   );
-  return Object.fromEntries(names.map((name) => [name, getPath(body, rename[name] ?? name)]));
+  return { ...Object.fromEntries(names.map((name) => [name, getPath(body, rename[name] ?? name)])), ...mode };
 }
 
 export function writeFields({ rename, words }: OperationBlueprint, fields: Fields): Fields {

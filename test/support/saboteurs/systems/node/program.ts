@@ -2,20 +2,23 @@ import { ERROR_CODES } from '../../../../../src/history/error-codes.js';
 import type { Message } from '../../../../../src/hosts/node-api/message.js';
 import type { NodeContext, NodeProgram } from '../../../../../src/hosts/node-api/program.js';
 import { sum } from '../../../../../src/support/numbers.js';
-import type { Blueprint, Fields, OperationBlueprint } from '../blueprint.js';
+import { type Blueprint, type Fields, hasOperation, type OperationBlueprint } from '../blueprint.js';
 import { startBroadcast } from './broadcast.js';
 import { startFailover } from './failover.js';
-import { startLease, startLock } from './locks.js';
+import { startClientLock, startLease, startLock } from './locks.js';
+import { startMarkerlessSnapshots } from './markerless-snapshots.js';
 import { getPath, readArguments, setPath, writeFields } from './names.js';
 import { startReplica } from './replica.js';
 import type { Outcome, StartService } from './service.js';
 import { startSnapshots } from './snapshots.js';
 
 const PROTOCOLS: Partial<Record<Blueprint['data'], StartService>> = {
-  lock: startLock,
+  lock: (node, system, balances) =>
+    (hasOperation(system, 'acquire') ? startClientLock : startLock)(node, system, balances),
   lease: startLease,
   broadcast: startBroadcast,
-  snapshots: startSnapshots,
+  snapshots: (node, system, balances) =>
+    (system.algorithm ? startMarkerlessSnapshots : startSnapshots)(node, system, balances),
 };
 
 /** Returns the node of a generated system. It validates requests and translates them for its service. */
@@ -74,6 +77,7 @@ function areValid(system: Blueprint, args: Fields, balances: Record<string, numb
     account: isAccount,
     amount: (amount) => isNumber(amount) && amount > 0,
     delta: isNumber,
+    isShared: (isShared) => typeof isShared === 'boolean',
     legs: (legs) =>
       Array.isArray(legs) &&
       legs.length > 0 &&
