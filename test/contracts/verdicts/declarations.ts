@@ -161,6 +161,7 @@ export const DECLARATIONS: readonly Declaration[] = [
 
   // System files
   ['system', ['check', 'property'], 'extends'],
+  ['system', ['check', 'rule'], 'model'],
   ['system', ['check', 'completion'], 'setup'],
   [FILES, ['completion'], 'given'],
   ['scenario.given system.given', 'setting', 'user'],
