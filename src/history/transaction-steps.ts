@@ -17,14 +17,14 @@ import { TX_OUTCOME } from './transactions/model.js';
 
 type Fields = Record<string, unknown>;
 
-export type TransactionOutcome = keyof typeof TX_OUTCOME;
+export type RecordedOutcome = keyof typeof TX_OUTCOME;
 
 export interface RecordedStep {
   meaning: string;
   args: Fields;
   result: Fields;
   /** A reply that refuses the step is a `fail`. That to a `cas` is an `ok`, because it has read the key. */
-  outcome: TransactionOutcome;
+  outcome: RecordedOutcome;
   /** Its events. `end` is -1 if it never completed. */
   invoke: number;
   end: number;
@@ -33,7 +33,7 @@ export interface RecordedStep {
 export interface RecordedTransaction {
   /** In the order of their invocations. */
   steps: RecordedStep[];
-  outcome: TransactionOutcome;
+  outcome: RecordedOutcome;
   /** The step that decides the outcome, or else the last one. */
   last: RecordedStep;
 }

@@ -10,7 +10,7 @@ import { isUnavailableCode } from '../../history/error-codes.js';
 import { USER_ARGUMENT } from '../../history/event.js';
 import { translateResult, withCheckNames } from '../../history/meaning-results.js';
 import { listReferences } from '../../history/references.js';
-import type { TransactionOutcome } from '../../history/transaction-steps.js';
+import type { RecordedOutcome } from '../../history/transaction-steps.js';
 import type { ClientOperation, OperationCoroutine } from '../../system/clients/operation.js';
 import {
   type ClientSession,
@@ -152,7 +152,7 @@ function withLateClosing(begin: ClientOperation, draftClosing: () => Draft | und
 function outcomeOf(
   { name, operation: { meaning } }: Draft,
   { kind, result, ownResult }: OperationCompletion,
-): TransactionOutcome {
+): RecordedOutcome {
   if (kind !== 'ok') return kind;
   const { effect } = translateResult(ownResult ?? result, meaning ?? {});
   if (effect === 'unknown') return 'info';

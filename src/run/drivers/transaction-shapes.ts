@@ -11,6 +11,7 @@ const SHAPES = [
   // Write skew.
   'ra rb wa',
   'ra rb wa',
+  'ra rb wa',
   'rb wa',
   'ra rb wa wb',
   // Fractured and non-repeatable reads.

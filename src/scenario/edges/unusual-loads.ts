@@ -100,15 +100,23 @@ export function runLong(basis: EdgeBasis): Edge[] {
 
 /** The other workloads leave clients time to think, so their transactions and scans seldom meet. */
 export function contendForKeys(basis: EdgeBasis): Edge[] {
-  if (!['begin', 'scan'].some((meaning) => declaresMeaning(basis.system.spec, meaning))) return [];
+  const { spec, operations, defaultMix } = basis.system;
+  const begin = findBoundary(operations, 'begin');
+  if (begin === undefined && !declaresMeaning(spec, 'scan')) return [];
+  // A scan may take no time, so it meets an update only if clients do not think. Write skew needs two transactions that both commit,
+  // and more clients or many single writes would abort one of them.
+  const load =
+    begin === undefined
+      ? { clients: 5, think: '0ms' }
+      : { clients: 3, think: { uniform: ['0ms', '20ms'] }, mix: { ...defaultMix, [begin]: 20 } };
   // Each period has other keys in common.
   const periods = Array.from({ length: 20 }, (_, i) => ({
-    at: `${50 * i}ms`,
-    for: '25ms',
-    think: '0ms',
+    at: `${250 * i}ms`,
+    for: '200ms',
+    think: load.think,
     contend: true,
   }));
-  const workload = { clients: 5, operations: 300, think: { uniform: ['0ms', '4ms'] }, periods, calm: 'all' };
+  const workload = { ...load, operations: 400, periods, calm: 'all' };
   return [
     {
       name: 'contention',

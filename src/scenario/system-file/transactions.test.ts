@@ -28,7 +28,7 @@ test.each([
     /open begins a transaction, but nothing commits it.*means: commit/s,
   ],
   ['txn: {}, undo: {means: abort}', undefined, /undo means abort, but nothing begins a transaction/],
-  ['begin: {}, commit: {}, fetch: {}', undefined, /no read or write carries its "txn"/],
+  ['begin: {means: begin}, commit: {}, fetch: {}', undefined, /no read or write carries its "txn"/],
   [`${STORE}, delete: {}`, undefined, /delete means delete, but serializability needs.*weight: 0/s],
   [`${STORE}, abort: {args: {txn: unique}}`, undefined, /"txn" is the ID that begin returns/],
   [`${STORE}, scan: {rename: {value: rows}}`, undefined, /did you mean values/],

@@ -28,12 +28,14 @@ function findReader(checks: ListedChecks, hasBegin: boolean): string | undefined
  * itself. So the history must say that they were meant.
  */
 export function withImpliedMeanings(document: SystemDocument, written: Definitions, checks: ListedChecks): Definitions {
-  if (document.accounts !== undefined || document.extends !== undefined) return written;
+  if ((document.accounts ?? document.extends ?? document.model) !== undefined) return written;
   const find = (meaning: string) => Object.entries(written).find(([name, { means = name }]) => means === meaning)?.[1];
-  const isNamed = find('begin') && find('begin')!.weight !== 0 && find('commit') && !find('txn');
+  const hasWrites = [...WRITE_MEANINGS, 'cas', 'txn'].some(find);
+  const isNamed = hasWrites && find('begin') && find('begin')!.weight !== 0 && find('commit') && !find('txn');
   const hasBegin = find('begin')?.means !== undefined || Boolean(isNamed && findReader(checks, true));
   const hasScan =
-    find('scan')?.means !== undefined || Boolean(find('scan') && !find('scan')!.args && findReader(checks, hasBegin));
+    find('scan')?.means !== undefined ||
+    Boolean(hasWrites && find('scan') && !find('scan')!.args && findReader(checks, hasBegin));
   if (!hasBegin && !(hasScan && checks.has('snapshot-consistency'))) return written;
   const implied = [...(hasBegin ? BOUNDARIES : []), ...(hasScan ? ['scan'] : [])];
   const isImplied = (name: string) => implied.includes(name) || vocabularyEntryOf(name)?.args.includes('key');
