@@ -39,8 +39,10 @@ export function auditModel(
     const reads = splitByOutcome(guarded, ops.filter(guarded.isRead));
     for (const op of [...reads.timedOut.slice(-SAMPLE_SIZE), ...reads.completed.slice(-SAMPLE_SIZE)])
       for (const state of states) probeModel(() => guarded.plain.step(state, op));
-    if (guarded.predict === undefined)
-      return broken(findRejectedTimeout(guarded, updates, states)) ?? (isImported ? undefined : auditWalk(problem));
+    if (guarded.predict === undefined) {
+      const rejected = broken(findRejectedTimeout(guarded, updates, states));
+      return isImported ? rejected : (rejected ?? auditWalk(problem) ?? findUnknownChoice(guarded, updates, states));
+    }
     const unreturned = findUnreturnedField(problem, failure);
     return (
       broken(unreturned && `${label}: ${unreturned}`) ??
@@ -161,15 +163,13 @@ function findUnknownChoice(
   updates: readonly number[],
   states: readonly unknown[],
 ): SearchDoubt | undefined {
-  let wasRead = false;
-  const spy = new Proxy({}, { get: () => void (wasRead = true), ownKeys: () => ((wasRead = true), []) });
   const { timedOut, completed } = splitByOutcome(guarded, updates);
-  const readsReply = (op: number) =>
-    states.some((state) => (probeModel(() => guarded.predict!(state, op, spy)), wasRead));
   const chosen = timedOut.find((op) => {
-    wasRead = false;
     const alike = completed.filter((other) => guarded.callOf(other).f === guarded.callOf(op).f).slice(-SAMPLE_SIZE);
-    return readsReply(op) && (alike.length === 0 || alike.some((other) => storesReply(guarded, other, states)));
+    const changes = alike.flatMap((other) => listChanges(guarded, other, states));
+    // A model may read a reply only to check it. Only a call that has changed a state shows that, and a `take` of nothing has not.
+    if (changes.length === 0) return mayReadReply(guarded, op, states);
+    return changes.some(({ withReply, withoutReply }) => !isSameData(withReply, withoutReply));
   });
   if (chosen === undefined) return undefined;
   const call = guarded.callOf(chosen);
@@ -177,9 +177,21 @@ function findUnknownChoice(
   return { reason: 'ambiguous', why, code: 'too-many-choices' };
 }
 
-/** A model may read a reply only to copy a field into its result. */
-function storesReply(guarded: GuardedModel, op: number, states: readonly unknown[]): boolean {
+/** For each state that allows a completed call: the state after it, and that after the same call without a reply, if either is new. */
+function listChanges(guarded: GuardedModel, op: number, states: readonly unknown[]) {
   const twin = asTimedOut(guarded, op);
-  const nextOf = (state: unknown, one: number) => probeModel(() => guarded.predict!(state, one))?.next;
-  return states.some((state) => !isSameData(nextOf(state, op), nextOf(state, twin)));
+  return states.flatMap((state) => {
+    const [withReply, withoutReply] = [op, twin].map((one) => probeModel(() => guarded.plain.step(state, one))?.[0]);
+    if (withReply === undefined) return [];
+    const isNew = (next: unknown) => next !== undefined && !isSameData(next, state);
+    return isNew(withReply) || isNew(withoutReply) ? [{ withReply, withoutReply }] : [];
+  });
+}
+
+function mayReadReply({ predict }: GuardedModel, op: number, states: readonly unknown[]): boolean {
+  if (predict === undefined) return true;
+  let wasRead = false;
+  const spy = new Proxy({}, { get: () => void (wasRead = true), ownKeys: () => ((wasRead = true), []) });
+  for (const state of states) probeModel(() => predict(state, op, spy));
+  return wasRead;
 }

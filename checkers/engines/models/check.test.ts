@@ -171,6 +171,32 @@ describe('a value that the system chooses', () => {
     ],
     ['is no excuse for an earlier difference', [issue('x'), listIds(), issue(undefined, 'c2')], /^fail/],
   ])('%s', (_, calls, verdict) => expect(verdictOf(tickets, calls)).toMatch(verdict));
+
+  test('accuses nobody if the only replies chose nothing', () => {
+    const jobs: CustomModel = {
+      init: () => new Set(),
+      operations: {
+        push: (ready) => void ready.add('x'),
+        take: (ready, _, reply) => (reply === undefined || ready.delete(reply.id) ? {} : { id: [...ready][0] }),
+      },
+    };
+    const calls = [
+      { f: 'push', result: {} },
+      { f: 'take', client: 'c2' },
+      { f: 'take', result: { id: null } },
+    ];
+    expect(verdictOf(jobs, calls)).toMatch(/^unknown: .*got no reply/);
+  });
+
+  test('accuses nobody in the form with step either', () => {
+    const model: CustomModel<string[]> = {
+      init: () => [],
+      step: (ids, { f }, output) =>
+        f === 'issue' ? [true, [...ids, Object(output).id]] : [String(Object(output).ids) === String(ids), ids],
+    };
+    expect(verdictOf(model, [issue('x'), issue(undefined, 'c2'), listIds('x', 'y')])).toMatch(/^unknown: .*no reply/);
+    expect(verdictOf(model, [issue('x'), listIds('y')])).toMatch(/^fail/);
+  });
 });
 
 describe('holds that expire', () => {
