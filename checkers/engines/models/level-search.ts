@@ -38,16 +38,18 @@ export function searchLevel<State>(
 ): LevelResult {
   const numbered = wrap === undefined ? tasks : tasks.map((task, op) => ({ ...task, op }));
   let result!: LevelResult;
+  let usedAnytime = false;
   for (const [index, variant] of problem.guarded.variants.entries()) {
     const whole = joinKeys(problem, variant);
     const wrapped = wrap?.(whole) as WrappedModel<unknown> | undefined;
     const steps = problem.steps * share * shareOfVariant(problem, index);
     problem.allowWork(steps);
     const found = runSearch(wrapped ?? whole, numbered, steps, problem.timeLimit?.isOver);
-    if ('order' in found)
-      return { is: 'found', order: found.order.map((i) => tasks[i]), model: whole, usedAnytime: index > 0 };
+    if ('order' in found) return { is: 'found', order: found.order.map((i) => tasks[i]), model: whole, usedAnytime };
     if ('why' in found) result = { is: 'undecided', doubt: found };
     else {
+      // Only a refuted search without moves shows that one was made. An undecided one may have had too few steps.
+      usedAnytime = true;
       const task = tasks[numbered.indexOf(found.task)];
       const unwrap = (states: readonly unknown[]) =>
         states.flatMap((state) => {

@@ -3,6 +3,7 @@ import type { Findings } from '../../base/checker.js';
 import type { Explanation } from '../../base/findings.js';
 import { checkPartitions } from '../order/check.js';
 import { explainWithStates, withGeneralSearch } from '../order/general-partition.js';
+import type { SearchDoubt } from '../order/model.js';
 import { requireObservation } from '../order/observations.js';
 import type { SearchPartition } from '../order/partition.js';
 import { auditModel, type ModelFailure } from './audit-model.js';
@@ -26,17 +27,26 @@ export function linearizeWithModel(problem: ModelProblem): Findings {
   const counts = { operations: tasks.filter(({ end }) => end !== undefined).length, objects: tasksByKey.size };
   const watcher = isImported && guarded.predict === undefined ? watchRejections(problem) : undefined;
 
+  /** Only a refuted search without moves shows that one was made. An undecided one may have had too few steps. */
+  let usedAnytime = false;
+
   function search(variant: number): Findings {
     const isLast = variant === variants.length - 1;
     const model = watcher?.watch(variants[variant]) ?? variants[variant];
-    const partitions = [...tasksByKey].map(([key, own]) => toPartition(problem, model, key, own, isLast));
+    function findDoubt(own: readonly ModelTask[], failure: ModelFailure) {
+      usedAnytime = true;
+      return isLast ? auditModel(problem, own, failure) : NEEDS_MORE_MOVES;
+    }
+    const partitions = [...tasksByKey].map(([key, own]) =>
+      toPartition(problem, model, key, own, (failure) => findDoubt(own, failure)),
+    );
     const findings = problem.createFindings();
     const steps = problem.steps * shareOfVariant(problem, variant);
     problem.allowWork(steps);
     checkPartitions(partitions, findings, isLast ? timeLimit : undefined, steps);
     const found = findings.done(counts);
     if (found.unjudged!.length > 0) return isLast ? found : search(variant + 1);
-    return found.violations.length > 0 ? found : problem.noteAnytime(found, variant > 0);
+    return found.violations.length > 0 ? found : problem.noteAnytime(found, usedAnytime);
   }
 
   const found = search(0);
@@ -54,7 +64,7 @@ function toPartition(
   model: NumberedModel,
   key: string,
   tasks: readonly ModelTask[],
-  canRefute: boolean,
+  findDoubt: (failure: ModelFailure) => SearchDoubt | undefined,
 ): SearchPartition<unknown, number> {
   const { history, calls, guarded, isImported } = problem;
   const subject = key === '' ? 'the state' : `the state of ${truncateText(key, MAX_KEY_LENGTH, '...')}`;
@@ -78,7 +88,7 @@ function toPartition(
   return withGeneralSearch(history, {
     ...{ subject, model, format, explain, formatState: (state) => formatModelValue(state) },
     tasks: withoutLostReads(problem, tasks),
-    findDoubt: (failure) => (canRefute ? auditModel(problem, tasks, failure) : NEEDS_MORE_MOVES),
+    findDoubt,
     findSources: ({ task }, listed) =>
       listLikelySources(problem, tasks, task).filter(({ invoke }) => listed.every((one) => one.invoke !== invoke)),
   });
