@@ -4,7 +4,8 @@
  * finds an order for most valid histories, but cannot refute one. The exact one tries every state, and so works only if there are few.
  */
 
-import { type DataDigest, digestData, isSameData } from '../../../src/support/data/data-digest.js';
+import { isSameData } from '../../../src/support/data/data-digest.js';
+import { createDataSet, listDistinctData } from '../../../src/support/data/data-set.js';
 import { BudgetExhaustedError } from '../../base/search-budget.js';
 
 type Step = (state: unknown, op: number) => readonly unknown[];
@@ -17,21 +18,21 @@ const MAX_STATES = { lazy: 100, exact: 2000 };
 export function withLazyMoves(step: Step, listMoves: ListMoves): Step {
   /** Timers usually fire in the order in which they were set, which is the order in which a model tends to list them. */
   function followFirstMoves(start: unknown, op: number): readonly unknown[] {
-    const seen = createStateSet();
+    const seen = createDataSet();
     for (let [state] = listMoves(start, op); state !== undefined && seen.add(state); [state] = listMoves(state, op)) {
       const next = step(state, op);
-      if (next.length > 0 || seen.states.length > MAX_STATES.lazy) return next;
+      if (next.length > 0 || seen.values.length > MAX_STATES.lazy) return next;
     }
     return [];
   }
 
   function tryFewestMoves(start: unknown, op: number): readonly unknown[] {
-    const seen = createStateSet();
+    const seen = createDataSet();
     seen.add(start);
-    for (let level = [start]; level.length > 0 && seen.states.length < MAX_STATES.lazy;) {
-      const isNew = (state: unknown) => seen.states.length < MAX_STATES.lazy && seen.add(state);
+    for (let level = [start]; level.length > 0 && seen.values.length < MAX_STATES.lazy;) {
+      const isNew = (state: unknown) => seen.values.length < MAX_STATES.lazy && seen.add(state);
       level = level.flatMap((state) =>
-        seen.states.length < MAX_STATES.lazy ? listMoves(state, op).filter(isNew) : [],
+        seen.values.length < MAX_STATES.lazy ? listMoves(state, op).filter(isNew) : [],
       );
       const next = level.flatMap((state) => step(state, op));
       if (next.length > 0) return next;
@@ -43,14 +44,14 @@ export function withLazyMoves(step: Step, listMoves: ListMoves): Step {
     const direct = step(state, op);
     return direct.length > 0
       ? direct
-      : listDistinctStates([...followFirstMoves(state, op), ...tryFewestMoves(state, op)]);
+      : listDistinctData([...followFirstMoves(state, op), ...tryFewestMoves(state, op)]);
   };
 }
 
 /** Throws BudgetExhaustedError if the moves lead to too many states. */
 export function withAllMoves(step: Step, listMoves: ListMoves): Step {
   return (start, op) => {
-    const seen = createStateSet();
+    const seen = createDataSet();
     seen.add(start);
     const kept = [...step(start, op)];
     const queue = [{ state: start, results: [...kept] }];
@@ -65,26 +66,6 @@ export function withAllMoves(step: Step, listMoves: ListMoves): Step {
       if (queue.length > MAX_STATES.exact)
         throw new BudgetExhaustedError(`anytime() leads to more than ${MAX_STATES.exact} states`);
     }
-    return listDistinctStates(kept);
+    return listDistinctData(kept);
   };
-}
-
-export function listDistinctStates(states: readonly unknown[]): readonly unknown[] {
-  return states.length < 2 ? states : states.filter(createStateSet().add);
-}
-
-function createStateSet() {
-  const states: unknown[] = [];
-  const byHash = new Map<DataDigest['hash'], unknown[]>();
-
-  /** Returns false if the set already has an equal state. */
-  function add(state: unknown): boolean {
-    const similar = byHash.getOrInsertComputed(digestData(state).hash, () => []);
-    if (similar.some((other) => isSameData(state, other))) return false;
-    similar.push(state);
-    states.push(state);
-    return true;
-  }
-
-  return { states, add };
 }

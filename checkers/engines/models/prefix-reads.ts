@@ -9,12 +9,12 @@
 
 import { BANK_LEVELS, declaredLevelOf } from '../../../src/history/bank-consistency.js';
 import { isSameData } from '../../../src/support/data/data-digest.js';
+import { listDistinctData } from '../../../src/support/data/data-set.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 import type { Findings } from '../../base/checker.js';
 import type { Explanation } from '../../base/findings.js';
 import { BudgetExhaustedError } from '../../base/search-budget.js';
 import type { SearchDoubt } from '../order/model.js';
-import { listDistinctStates } from './anytime.js';
 import { auditModel, type ModelFailure, probeModel } from './audit-model.js';
 import { type ModelProblem, type ModelTask, withoutLostReads } from './check.js';
 import { contrastWithModel, listLikelySources, stepOfModelCall } from './explain-model.js';
@@ -184,7 +184,7 @@ function followOrder(model: WholeModel, order: readonly ModelTask[]): unknown[] 
   let paths: Path[] = [{ state: model.initialStates[0] }];
   for (const { op } of order) {
     const longer = paths.flatMap((previous) => model.step(previous.state, op).map((state) => ({ state, previous })));
-    const distinct = new Set(listDistinctStates(longer.map(({ state }) => state)));
+    const distinct = new Set(listDistinctData(longer.map(({ state }) => state)));
     paths = longer.filter(({ state }) => distinct.delete(state));
   }
   if (paths.length === 0) throw new BudgetExhaustedError('an order of the updates could not be replayed');

@@ -1,4 +1,5 @@
 import type { History } from '../../../src/history/history.js';
+import { listDistinctData } from '../../../src/support/data/data-set.js';
 import { truncateMessage } from '../../base/findings.js';
 import { unlessOutOfBudget } from '../../base/search-budget.js';
 import type { OrderDetails, OrderedOperation } from '../../base/violation-details.js';
@@ -6,7 +7,6 @@ import { nodeAt } from '../../evidence/events/incarnations.js';
 import type { TimedOp } from './model.js';
 import { type PartitionSearch, runSearchWithin, type SearchPartition } from './partition.js';
 import { searchAnyModel } from './search/search.js';
-import { distinctStates } from './witness.js';
 
 type Task = TimedOp<unknown>;
 
@@ -93,7 +93,7 @@ function findLongestPrefix(
   let states = model.initialStates;
   for (const index of result.order) {
     const next = states.flatMap((state) => model.step(state, before[index].op));
-    states = distinctStates(next);
+    states = listDistinctData(next);
     if (states.length === 0 || states.length > MAX_SEARCHED_OPERATIONS) return undefined;
     steps.set(before[index], { position: steps.size + 1, states });
   }

@@ -1,3 +1,4 @@
+import { listDistinctData } from '../../../src/support/data/data-set.js';
 import type { SearchPartition } from './partition.js';
 
 /**
@@ -21,17 +22,9 @@ export function findWitnessError<State, Op>(
     states =
       states.length === 1
         ? model.step(states[0], task.op)
-        : distinctStates(states.flatMap((state) => model.step(state, task.op)));
+        : listDistinctData(states.flatMap((state) => model.step(state, task.op)));
     if (states.length === 0) return `operation ${index} cannot have its result at its position`;
   }
   const missing = tasks.findIndex(({ end }, index) => end !== undefined && isPlaced[index] === 0);
   return missing < 0 ? undefined : `operation ${missing} completed but is missing`;
-}
-
-export function distinctStates<State>(states: readonly State[]): State[] {
-  if (states.length < 2) return [...states];
-  // JSON has no Maps and Sets, which a user's model may have.
-  const listEntries = (_: string, part: unknown) =>
-    typeof part === 'object' && Symbol.iterator in Object(part) ? [...(part as Iterable<unknown>)] : part;
-  return [...new Map(states.map((state) => [JSON.stringify(state, listEntries), state])).values()];
 }
