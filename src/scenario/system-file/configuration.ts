@@ -21,6 +21,13 @@ const LEDGER_SETTINGS: Record<string, GrammarSchema> = {
   negativeBalances: { type: 'boolean' },
 };
 
+/** These levels are serializable only in a bank. Elsewhere they allow write skew, which a model would report. */
+const LEVELS_WITH_WRITE_SKEW = ['snapshot-isolation', 'repeatable-read'];
+
+const MODEL_SETTINGS: Record<string, GrammarSchema> = {
+  consistency: { enum: Object.keys(BANK_LEVEL_NAMES).filter((level) => !LEVELS_WITH_WRITE_SKEW.includes(level)) },
+};
+
 /** The keys by which built-in systems choose their accounts. A scenario that sets one overrides the file's `accounts`. */
 const ACCOUNT_KEYS = ['balances', 'accounts', 'initialBalance'];
 
@@ -39,7 +46,7 @@ export function compileConfiguration(
   const pick = (config: Fields, inheritedKeys: boolean) =>
     Object.fromEntries(Object.entries(config).filter(([key]) => isInherited(key) === inheritedKeys));
   const hasModel = document.model !== undefined;
-  const known = isLedger ? LEDGER_SETTINGS : hasModel ? { consistency: LEDGER_SETTINGS.consistency } : inherited;
+  const known = { ...(isLedger ? LEDGER_SETTINGS : inherited), ...(hasModel && MODEL_SETTINGS) };
   for (const [key, value] of Object.entries(defaults))
     if (Object.hasOwn(known, key)) source.validate(known[key]!, value, ['config', key]);
   if (accounts !== undefined && base !== undefined && !isInherited('balances'))

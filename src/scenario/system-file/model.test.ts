@@ -58,6 +58,7 @@ test.each<[string, object, string?]>([
   ['has no operation "pay"', {}, MODEL.replace('pay() {},', '')],
   ['.cjs:1:', {}, 'module.exports = {;'],
   ['no check uses', { config: { consistency: 'eventual' } }],
+  ['consistency cannot be', { config: { consistency: 'snapshot-isolation' } }],
   ['cannot have a model', { extends: 'bank' }],
 ])('is refused: %s', (message, keys, model = MODEL) => expect(() => load(keys, model)).toThrow(message));
 
