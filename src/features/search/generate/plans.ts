@@ -38,11 +38,6 @@ const MAX_STORM_NODES = 10;
 
 /** A seed gets the first plan that selects it and suits the system. */
 const RUN_PLANS: readonly RunPlan[] = [
-  {
-    // A few operations, for a system with a model.
-    seeds: { nodes: ({ seed }) => seed % 2 === 1, realMembers: isTinyRunDue, simulatedMembers: isTinyRunDue },
-    generate: generateTinyRun,
-  },
   // Each type of message in turn is lost or held for long. The plan selects its own seeds.
   { seeds: { nodes: () => true }, generate: generateMessageOutage },
   {
@@ -70,6 +65,11 @@ const RUN_PLANS: readonly RunPlan[] = [
     // The longest outage, which outlasts leases and retry limits.
     seeds: { nodes: (run) => isDue(run, { seed: 9, every: 50 }) },
     generate: (run) => generateIncident(run, createLongestOutage(run.context)),
+  },
+  {
+    // A few operations, for a system with a model. It takes so many seeds that the rare plans must come before it.
+    seeds: { nodes: ({ seed }) => seed % 2 === 1, realMembers: isTinyRunDue, simulatedMembers: isTinyRunDue },
+    generate: generateTinyRun,
   },
   {
     // Chains of writes and reads that overtake a slow link, for the session guarantees and causal order.
