@@ -11,7 +11,7 @@ export const TUTORIAL = 'docs/tutorial.md';
 
 /** The `sh external` blocks of these pages are slow, or need a set-up. external-commands.slow.test.ts runs those of the others. */
 export const PAGES_WITH_OWN_TESTS = {
-  'README.md': 'test/features/services/service.slow.test.ts',
+  'README.md': 'test/features/services/services-page.slow.test.ts',
   'docs/distributed.md': 'test/features/workers/distributed-page.slow.test.ts',
   'docs/real-bugs.md': 'test/campaigns/real-bugs.ts',
   'docs/real-time.md': 'test/product/docs/real-time-page.slow.test.ts',

@@ -36,7 +36,7 @@ function findFailure(language: string, fields: object, ...args: string[]) {
 
 afterEach(discardPooledProcesses);
 
-// The campaign `native-nodes` has the other languages, and its short case is Ruby.
+// The campaign `native-nodes` has the other languages.
 for (const language of ['C++', 'Python with SQLite', 'Go with bbolt']) {
   testIn(language)(`${language} passes in the simulator, where its run repeats`, async () => {
     const scenario = scenarioOf(language, { limits: { quiet: '200ms' } });

@@ -24,8 +24,7 @@ def count_request():
 class Handler(BaseHTTPRequestHandler):
     def do_POST(self):
         self.rfile.read(int(self.headers.get("content-length") or 0))
-        if self.path == "/deposit":
-            execute("UPDATE wallets SET balance = balance - 7", "UPDATE wallets SET balance = balance + 17")
+        execute("UPDATE wallets SET balance = balance - 7", "UPDATE wallets SET balance = balance + 17")
         if "COUNTS" in os.environ:
             count_request()
         self.send_response(204)
