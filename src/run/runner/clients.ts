@@ -92,14 +92,6 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
   let successCount = 0;
   let harnessTarget: string | undefined;
 
-  function noteAcknowledged({ operation, arguments: args }: OperationRequest, legs: unknown): void {
-    const entries = accountEntriesOf(legs);
-    for (const account of accountsInArguments(operation, args)) {
-      const version = entries.find((leg) => leg.account === account)?.version ?? Infinity;
-      acknowledged.set(account, Math.max(version, acknowledged.get(account) ?? 0));
-    }
-  }
-
   function fillFinalRead(request: OperationRequest): OperationRequest | MissingValue {
     const { references, constants } = request.operation;
     return references
@@ -153,7 +145,7 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
               ...describeEnded(request, completion),
             });
           if (completion?.kind === 'ok') migrations.onSuccess(client, request);
-          if (completion?.result.result === 'applied') noteAcknowledged(request, completion.result.legs);
+          if (completion?.result.result === 'applied') noteAcknowledged(acknowledged, request, completion.result.legs);
           done(completion);
         });
       },
@@ -182,6 +174,18 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
     harnessTarget: () => harnessTarget,
     isBusy: () => openCount > 0 || [...sessions.values()].some((session) => session.isBusy()),
   };
+}
+
+function noteAcknowledged(
+  acknowledged: Map<string, number>,
+  { operation, arguments: args }: OperationRequest,
+  legs: unknown,
+): void {
+  const entries = accountEntriesOf(legs);
+  for (const account of accountsInArguments(operation, args)) {
+    const version = entries.find((leg) => leg.account === account)?.version ?? Infinity;
+    acknowledged.set(account, Math.max(version, acknowledged.get(account) ?? 0));
+  }
 }
 
 function describeEnded(
