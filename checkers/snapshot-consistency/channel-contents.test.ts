@@ -171,6 +171,16 @@ test.each([
   expect(summarize(run.check(RETURNED))).toMatch(expected);
 });
 
+test('a channel may list a transfer of 0', () => {
+  const run = createRun();
+  run.request();
+  for (const amount of [3, 0]) run.pay('n1', 'n2', amount);
+  run.recordAll();
+  run.report('n2', 'channel', { from: 'n1', amount: 3, transfers: ['t1', 't2'] });
+  run.reply();
+  expect(summarize(run.check(REPORTED))).toBe('pass');
+});
+
 test('money that a lost reply may have shown is not missing', () => {
   expect(summarize(crossCut().check(RETURNED))).toMatch(/^unknown .*no reply to "snapshot" came/);
 });

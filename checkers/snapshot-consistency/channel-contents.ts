@@ -81,8 +81,9 @@ export function createChannelComparison(
   function listEntries({ from, to, amount, amounts = [], ids = [] }: ChannelItem): Entry[] {
     const ends = { from: hasSenders ? from : undefined, to: hasReceivers ? to : undefined };
     const ofId = (id: string): Entry => [{ id, from: nodeAt(history, sendsById.get(id)!) }, 1];
+    const carriesMoney = (id: string) => history.body(sendsById.get(id)!).amount !== 0;
     return [
-      ...(hasIds ? ids.map(ofId) : []),
+      ...(hasIds ? ids.filter(carriesMoney).map(ofId) : []),
       ...(hasAmounts ? amounts.filter((one) => one !== 0).map((one): Entry => [{ ...ends, amount: one }, 1]) : []),
       ...(hasSenders || hasReceivers ? [[ends, amount] as Entry] : []),
     ];
