@@ -34,6 +34,11 @@ test.each<[string, earlier: Update[], Update, ConflictReading]>([
   expect(reader.interpret(toUpdate(update))).toBe(reading);
 });
 
+test('a 409 to an operation that is only named commit may be regular', () => {
+  const update = { name: 'commit', meaning: { results: {} }, args: {} };
+  expect(createConflictReader().interpret(update)).toBe('maybe regular');
+});
+
 test('a status that "results" explains is no conflict', () => {
   const replies = [{ status: 409 }, { status: 423 }, { status: 422 }, { status: 409, result: 'refused' }];
   expect(replies.map(hasConflictStatus)).toEqual([true, true, false, false]);

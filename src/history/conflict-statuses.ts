@@ -15,6 +15,7 @@
 
 import { readHttpStatus } from './error-table.js';
 import { canonicalJson } from './json/exact-json.js';
+import { meaningOrKnownName } from './meaning.js';
 import type { OperationMeaning } from './meaning-spec.js';
 
 type Fields = Record<string, unknown>;
@@ -57,7 +58,8 @@ export interface MeaningfulUpdate {
 }
 
 /** A name alone says nothing here: a shop's `add` may put an item into a cart. */
-const findMeaning = ({ name, meaning }: MeaningfulUpdate) => (meaning === undefined ? '' : (meaning.means ?? name));
+const findMeaning = ({ name, meaning }: MeaningfulUpdate) =>
+  meaning === undefined ? '' : meaningOrKnownName(name, meaning);
 
 /** Follows the updates of a run, in the order of their ends. */
 export function createConflictReader(initialBalances: Readonly<Fields> = {}) {

@@ -116,6 +116,11 @@ export function meaningOf(spec: WithMeanings, operation: string): string {
   return operationMeaningOf(spec, operation)?.means ?? operation;
 }
 
+/** Returns an operation's meaning, or else its name. The result is empty for a name that means nothing by itself, such as `commit`. */
+export function meaningOrKnownName(name: string, meaning: OperationMeaning | undefined): string {
+  return meaning?.means ?? (vocabularyEntryOf(name)?.mustBeDeclared ? '' : name);
+}
+
 /** Whether the header gives some operation this meaning, and not just that name. */
 export function declaresMeaning({ meanings }: WithMeanings, meaning: string): boolean {
   return Object.values(meanings?.operations ?? {}).some(({ means }) => means === meaning);

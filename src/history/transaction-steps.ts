@@ -12,6 +12,7 @@
 
 import type { History } from './history.js';
 import { canonicalJson } from './json/exact-json.js';
+import { inOwnWords, meaningOrKnownName, operationMeaningOf, ownNameAt, vocabularyEntryOf } from './meaning.js';
 import { clientEventCodes, findOpenInvokes, INVOKE_CODE } from './transactions/client-events.js';
 import { TX_OUTCOME } from './transactions/model.js';
 
@@ -50,9 +51,15 @@ export const carriesTxn = ({ meaning, args }: RecordedStep): boolean =>
 
 function listSteps(view: History): RecordedStep[] {
   const codes = clientEventCodes(view);
+  /** An operation may be named `scan` or `abort` without having that meaning. */
+  function readMeaning(invoke: number, name: string): string {
+    if (!vocabularyEntryOf(name)?.mustBeDeclared) return name;
+    const ownName = ownNameAt(view, invoke);
+    return meaningOrKnownName(ownName, operationMeaningOf(inOwnWords(view).header.spec, ownName));
+  }
   function readStep(invoke: number, end: number): RecordedStep {
     const args = view.body(invoke);
-    const meaning = String(args.do);
+    const meaning = readMeaning(invoke, String(args.do));
     const code = end < 0 ? TX_OUTCOME.info : codes[view.kind[end]];
     const result = code === TX_OUTCOME.ok ? view.body(end) : {};
     const isRefused = (result.ok === false || result.result === 'refused') && meaning !== 'cas';

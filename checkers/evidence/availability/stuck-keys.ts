@@ -10,7 +10,12 @@ import {
   hasConflictStatus,
 } from '../../../src/history/conflict-statuses.js';
 import type { History } from '../../../src/history/history.js';
-import { declaresMeaning, meaningOf, operationMeaningOf, vocabularyEntryOf } from '../../../src/history/meaning.js';
+import {
+  declaresMeaning,
+  meaningOrKnownName,
+  operationMeaningOf,
+  vocabularyEntryOf,
+} from '../../../src/history/meaning.js';
 import { inCheckWordsByStep, withCheckFields } from '../../../src/history/meaning-view.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { recordedTransactionsOf } from '../../../src/history/transaction-steps.js';
@@ -48,7 +53,8 @@ export const stuckKeysOf = oncePerHistory((recorded: History): StuckKey[] => {
   const { lastEnd } = faultImpactOf(history);
   const steps = readTransactionSteps(recorded);
   const updates = [...invoke.keys()].filter((i) => !isHarness(i) && isUpdateIn(spec, args(i)));
-  const meaningAt = (i: number) => meaningOf(spec, String(args(i).do));
+  const nameAt = (i: number) => String(args(i).do);
+  const meaningAt = (i: number) => meaningOrKnownName(nameAt(i), operationMeaningOf(spec, nameAt(i)));
   const byKey = new Map<string, number[]>();
   for (const i of updates)
     for (const key of steps.get(invoke[i])?.keys ?? listUpdateKeys(meaningAt(i), args(i)))
@@ -62,7 +68,7 @@ export const stuckKeysOf = oncePerHistory((recorded: History): StuckKey[] => {
   for (const i of updates) if (steps.get(invoke[i])?.hasCompetitor) contended.add(i);
   const found: StuckKey[] = [];
   for (const [key, all] of byKey) {
-    for (const [name, sent] of Map.groupBy(all, (i) => String(args(i).do))) {
+    for (const [name, sent] of Map.groupBy(all, nameAt)) {
       const since = Math.max(lastEnd, end[sent.findLast(isServed) ?? -1] ?? -1);
       const failed = sent.filter(
         (i) => invoke[i] > since && !contended.has(i) && !classes[i].isDeclared && !isExpected(history, i),

@@ -2,7 +2,7 @@ import type { Call } from '../../../src/history/call-log.js';
 import { findErrorRow } from '../../../src/history/error-table.js';
 import { HTTP_STATUS } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
-import { inCheckWords } from '../../../src/history/meaning-view.js';
+import { inCheckWordsByStep } from '../../../src/history/meaning-view.js';
 import { RAW_OPERATION } from '../../../src/history/raw-requests.js';
 import { unwrapResult } from '../../../src/history/references.js';
 import { createSupersededReadTest } from '../../../src/history/superseded-reads.js';
@@ -28,7 +28,7 @@ export function readModelCalls(history: History, plainOperations: readonly strin
   const { spec } = history.header;
   const isSuperseded = createSupersededReadTest(history);
   // A row of `results` may say that a reply leaves the outcome open.
-  const stated = spec.meanings === undefined ? ending : clientOperationsOf(inCheckWords(history)).ending;
+  const stated = spec.meanings === undefined ? ending : clientOperationsOf(inCheckWordsByStep(history)).ending;
   let replies: Map<number, ObservedReply[]> | undefined;
 
   function readEnding(operation: number, name: string): Ending {

@@ -41,7 +41,9 @@ export const finalDisagreementsOf = oncePerHistory((history) => {
   const found = { uninterpreted: 0, compared: 0, disagreements: [] as FinalDisagreement[] };
   if (header.custom === undefined) return found;
   const { healed } = runMilestonesOf(history);
-  const requestOf = (i: number) => canonicalJson({ ...args(i), at: null, txn: null });
+  // Each final read of a store with transactions has an ID of its own.
+  const withoutTxn = declaresMeaning(header.spec, 'begin') ? { txn: null } : {};
+  const requestOf = (i: number) => canonicalJson({ ...args(i), at: null, ...withoutTxn });
   // Finding the sets takes a pass over all operations, which equal results do not need.
   const haveSameResult = (a: number, b: number) =>
     canonicalJson(result(a)) === canonicalJson(result(b)) || canonicalJson(stateOf(a)) === canonicalJson(stateOf(b));
@@ -61,7 +63,7 @@ export const finalDisagreementsOf = oncePerHistory((history) => {
   );
   found.uninterpreted = last.filter(isUninterpreted).length;
   const serverOf = (i: number) => String(askedNodeOf(history, invoke[i]));
-  const addressedRequestOf = (i: number) => canonicalJson([{ ...args(i), txn: null }, serverOf(i)]);
+  const addressedRequestOf = (i: number) => canonicalJson([{ ...args(i), ...withoutTxn }, serverOf(i)]);
   let rounds: ReadonlyMap<string, number[]> | undefined;
   const isUnchanged = (read: number) => {
     rounds ??= Map.groupBy([...invoke.keys()].filter(isHarness), addressedRequestOf);

@@ -1,6 +1,8 @@
 import type { Header } from '../../../src/history/header.js';
 import { integerIn, keyedRandom, randomSequence } from '../../../src/hosts/node-api/random.js';
+import { checkAgainstModel } from '../../../test/support/checkers/model-histories.js';
 import { historyOfSteps } from '../../../test/support/checkers/transaction-histories.js';
+import type { CustomModel } from '../../base/user-model.js';
 import { CHECKERS } from '../../registry.js';
 import { runChecker } from '../run-checker.js';
 
@@ -107,6 +109,29 @@ test.each([
   ['only empty scans', 'c1 put x 1; c1 put y 2; c2 scan {}', undefined, 'unknown'],
 ])('without transactions: %s', (_, steps, consistency, expected) => {
   expect(check('snapshot-consistency', steps, { config: { consistency } })).toBe(expected);
+});
+
+test('an operation that is only named scan need not return all keys', () => {
+  const history = historyOfSteps(`${SEED}; c1 range {"x":8}; ${READ_BOTH(8, 9)}`);
+  expect(runChecker(CHECKERS.serializability, history).verdict).toBe('pass');
+});
+
+test('a model reads each step, and knows the updates without a meaning', () => {
+  const model = {
+    init: () => ({ x: null }),
+    operations: {
+      ...{ open() {}, finish() {} },
+      store: (state, { text }) => void (state.x = text),
+      wipe: (state) => void (state.x = null),
+      fetch: ({ x }) => ({ text: x }),
+    },
+  } satisfies CustomModel;
+  const verdictOf = (name: string, last: string) => {
+    const steps = `c1 begin; c1 put x 1; c1 get x 1; c1 commit; c2 wipe; c3 begin; c3 commit?; c4 begin; c4 get x ${last}`;
+    return checkAgainstModel(name, model, historyOfSteps(steps)).verdict;
+  };
+  expect(['null', '1'].map((last) => verdictOf('linearizability', last))).toEqual(['pass', 'fail']);
+  expect(['null', '2'].map((last) => verdictOf('serializability', last))).toEqual(['pass', 'fail']);
 });
 
 test('the checks of registers read a scan as a read of each key', () => {

@@ -44,10 +44,11 @@ export function checkWithTransactionSteps(
 }
 
 export function readsFoldedSteps(
-  { name }: Checker,
+  { name, usesModel }: Checker,
   { model }: Record<string, unknown>,
   { header: { spec } }: History,
 ): boolean {
+  if (usesModel) return false;
   if (name === 'snapshot-consistency' && declaresMeaning(spec, 'scan')) return true;
   const readsTransactions =
     name === 'serializability' ||

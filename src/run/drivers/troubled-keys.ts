@@ -1,6 +1,6 @@
 import { isRefusedResult } from '../../../checkers/evidence/calls/classify-reply.js';
 import { createConflictReader, hasConflictStatus } from '../../history/conflict-statuses.js';
-import { vocabularyEntryOf } from '../../history/meaning.js';
+import { meaningOrKnownName, vocabularyEntryOf } from '../../history/meaning.js';
 import { isConflictCode, isTurnedAwayCode, listUpdateKeys } from '../../history/update-keys.js';
 import { isUpdate } from '../../history/updates.js';
 import type { OperationCompletion, OperationRequest } from '../../system/clients/session.js';
@@ -17,7 +17,7 @@ export interface TroubledKey {
   refusers: Set<string>;
 }
 
-const meaningOfRequest = ({ name, operation }: OperationRequest) => operation.meaning?.means ?? name;
+const meaningOfRequest = ({ name, operation }: OperationRequest) => meaningOrKnownName(name, operation.meaning);
 
 const toUpdate = ({ name, operation: { meaning }, arguments: args }: OperationRequest) => ({ name, meaning, args });
 

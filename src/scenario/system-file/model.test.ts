@@ -50,6 +50,19 @@ test.each<[string, Record<string, unknown>, string[]]>([
   ],
 ])('a model with %s', (_, keys, checks) => expect(listChecks(keys)).toEqual(checks));
 
+test.each([
+  ['begin get put commit', ['linearizability']],
+  ['begin get put commit delete', ['linearizability', 'read-your-writes', 'serializability', 'snapshot-consistency']],
+  ['get put scan', ['linearizability', 'serializability']],
+  ['get put scan delete', ['linearizability', 'serializability', 'snapshot-consistency']],
+])('a store with %s needs its model for %j', (meanings, checks) => {
+  const names = meanings.split(' ');
+  const operations = Object.fromEntries(names.map((means) => [means, { means }]));
+  const model = `module.exports = {init: () => ({}), operations: {${names.map((name) => `${name}() {}`)}}};`;
+  const { spec } = load({ operations, checks: ['linearizability', 'snapshot-consistency'] }, model);
+  expect(spec.modelChecks!.toSorted()).toEqual(checks);
+});
+
 test.each<[string, object, string?]>([
   ['./none.ts does not exist', { model: './none.ts' }],
   ['is not a model: it has neither operations nor step', {}, 'module.exports = {init: () => ({})};'],

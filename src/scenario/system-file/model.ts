@@ -11,6 +11,8 @@ import {
 import { listModelChecks } from '../../../checkers/verdict/model-checkers.js';
 import { BANK_LEVELS, bankLevelOf, isCheckOfLevel } from '../../history/bank-consistency.js';
 import type { SystemSpec } from '../../history/header.js';
+import { declaresMeaning } from '../../history/meaning.js';
+import { foldsTransactions } from '../../history/meaning-view.js';
 import { isUpdateIn } from '../../history/updates.js';
 import { joinWithOr } from '../../support/text/format-text.js';
 import { mainExportOf } from '../../support/typescript/user-modules.js';
@@ -20,6 +22,7 @@ import { findUnmetRequirement } from './check-requirements.js';
 import type { OperationDefinition, SystemDocument } from './definition.js';
 import { hasMeaningForEveryUpdate, ledgerDefaultsOf, listsCheck } from './ledger.js';
 import type { SystemFileSource } from './source.js';
+import { isUnfoldableUpdate } from './transactions.js';
 import { requireUserModule } from './user-code.js';
 
 const CHECKS_OF_READS = ['snapshot-consistency', 'read-your-writes'];
@@ -32,9 +35,13 @@ export function modelDefaultsOf(
   if (document.model === undefined) return undefined;
   const ledger = ledgerDefaultsOf(document);
   const hasReads = Object.entries(operations).some(([name, { readOnly }]) => readOnly ?? !isUpdateIn({}, { do: name }));
+  const hasUnfoldableUpdate = Object.values(document.operations ?? {}).some((one) => isUnfoldableUpdate(one ?? {}));
+  const foldsUpdates = (name: string) =>
+    foldsTransactions(spec) || (name === 'snapshot-consistency' && declaresMeaning(spec, 'scan'));
   // The other methods decide far larger histories, but they would be misled by an update that they do not know.
   const hasOtherMethod = (name: string) =>
     name !== 'linearizability' &&
+    !(hasUnfoldableUpdate && foldsUpdates(name)) &&
     (hasMeaningForEveryUpdate(document) || (name === 'snapshot-consistency' && document.snapshots !== undefined)) &&
     findUnmetRequirement(name, {}, { spec: { ...spec, ...ledger }, operations }) === undefined;
   const ofLevels = ['linearizability', 'serializability', ...(hasReads ? CHECKS_OF_READS : [])];

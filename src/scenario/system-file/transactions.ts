@@ -1,5 +1,6 @@
 /** The meanings `begin`, `commit`, `abort` and `scan` in a system file. src/history/transaction-steps.ts explains transactions. */
 
+import { listModelChecks } from '../../../checkers/verdict/model-checkers.js';
 import { FOLDED_MEANINGS, READ_MEANINGS, WRITE_MEANINGS } from '../../history/fold-transactions.js';
 import { SESSION_CHECKS, vocabularyEntryOf } from '../../history/meaning.js';
 import { readReference } from '../../history/references.js';
@@ -63,6 +64,11 @@ export function withTxnArgument(written: Definitions, definition: OperationDefin
   return txn === null ? { ...definition, args } : definition;
 }
 
+/** Whether workloads send an update of a key, such as `delete`, that the checks of transactions and scans cannot read. */
+export function isUnfoldableUpdate({ means = '', weight }: OperationDefinition): boolean {
+  return weight !== 0 && vocabularyEntryOf(means)?.args.includes('key') === true && !FOLDED_MEANINGS.includes(means);
+}
+
 export function validateTransactions(
   source: SystemFileSource,
   document: SystemDocument,
@@ -91,10 +97,12 @@ export function validateTransactions(
       'no "accounts" section, or the meanings of a ledger, such as transfer and balances',
     );
 
-  const reader = findReader(checks, begin !== undefined);
-  for (const [name, { means = '', weight, args }] of Object.entries(written)) {
-    const isUnread = vocabularyEntryOf(means)?.args.includes('key') && !FOLDED_MEANINGS.includes(means);
-    if (reader !== undefined && isUnread && weight !== 0)
+  const modelChecks = document.model === undefined ? [] : listModelChecks();
+  const withoutModel = [...checks].filter(([name, { model }]) => !modelChecks.includes(name) || model !== undefined);
+  const reader = findReader(new Map(withoutModel), begin !== undefined);
+  for (const [name, definition] of Object.entries(written)) {
+    const { means = '', args } = definition;
+    if (reader !== undefined && isUnfoldableUpdate(definition))
       report(
         name,
         `means ${means}, but ${reader} needs each update of this store to write a unique value`,

@@ -38,7 +38,8 @@ export function historyOfSteps(text: string, header: Partial<Header> = {}): Hist
       commit: () => [{ do: 'finish', id }, { result: operation.endsWith('-') ? 'conflict' : 'done' }],
       abort: () => [{ do: 'cancel', id }, {}],
       scan: () => [{ do: 'list' }, { rows: JSON.parse(key) }],
-      // An operation that has no meaning.
+      // These have no meaning.
+      range: () => [{ do: 'scan' }, { values: JSON.parse(key) }],
       wipe: () => [{ do: 'wipe' }, {}],
     };
     const [request, result] = exchanges[meaning]();
@@ -47,6 +48,6 @@ export function historyOfSteps(text: string, header: Partial<Header> = {}): Hist
   });
   const { open, finish, cancel, ...others } = MEANINGS!.operations!;
   const meanings = latest.size > 0 ? MEANINGS : { operations: others };
-  const spec = { ...historyFromEvents({}, []).header.spec, meanings, readOnly: { list: true } };
+  const spec = { ...historyFromEvents({}, []).header.spec, meanings, readOnly: { list: true, scan: true } };
   return historyOfStoreCalls(calls, { spec, ...header });
 }
