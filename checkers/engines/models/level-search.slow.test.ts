@@ -71,18 +71,27 @@ const histories = fc
     const busyUntil = new Map<string, number>();
     return plans.map(({ length, lag, mishap, ...request }, i): Call => {
       const client = (busyUntil.get(request.client) ?? 0) > i ? `c${i + 4}` : request.client;
-      const call = { ...request, client, start: i, end: mishap === 'lost' ? Infinity : i + length + 0.5 + i / 100 } as Call;
+      const call = {
+        ...request,
+        client,
+        start: i,
+        end: mishap === 'lost' ? Infinity : i + length + 0.5 + i / 100,
+      } as Call;
       busyUntil.set(client, call.end);
       const seen = states.at(-1 - lag) ?? EMPTY;
       const [next, result] = apply((mishap === 'expiry' && expireOne(seen)[0]) || seen, call);
       if (call.f !== 'peek') states.push(next);
-      return { ...call, result: mishap === 'lost' ? undefined : mishap === 'wrong' && call.f === 'peek' ? { free: 2 } : result };
+      return {
+        ...call,
+        result: mishap === 'lost' ? undefined : mishap === 'wrong' && call.f === 'peek' ? { free: 2 } : result,
+      };
     });
   });
 
 type MustPrecede = (one: Call, other: Call) => boolean;
 const inRealTime: MustPrecede = (one, other) => one.end < other.start;
-const inSession: MustPrecede = (one, other) => one.client === other.client && other.end < Infinity && one.end < other.start;
+const inSession: MustPrecede = (one, other) =>
+  one.client === other.client && other.end < Infinity && one.end < other.start;
 
 function createTwin(calls: Call[], expires: boolean) {
   const step = (state: Holds, call: Call) =>
@@ -91,19 +100,35 @@ function createTwin(calls: Call[], expires: boolean) {
       return call.result === undefined || JSON.stringify(result) === JSON.stringify(call.result) ? [next] : [];
     });
   /** Whether some sequence of the calls reaches the goal. */
-  const reaches = (left: Call[], mustPrecede: MustPrecede, isGoal: (left: Call[], state: Holds) => boolean, state = EMPTY): boolean =>
+  const reaches = (
+    left: Call[],
+    mustPrecede: MustPrecede,
+    isGoal: (left: Call[], state: Holds) => boolean,
+    state = EMPTY,
+  ): boolean =>
     isGoal(left, state) ||
     left.some(
       (call) =>
         !left.some((other) => mustPrecede(other, call)) &&
-        step(state, call).some((next) => reaches(left.filter((other) => other !== call), mustPrecede, isGoal, next)),
+        step(state, call).some((next) =>
+          reaches(
+            left.filter((other) => other !== call),
+            mustPrecede,
+            isGoal,
+            next,
+          ),
+        ),
     );
   const hasOrder = (among: Call[], mustPrecede: MustPrecede) =>
     reaches(among, mustPrecede, (left) => left.every(({ result }) => result === undefined));
   const updates = calls.filter(({ f }) => f !== 'peek');
   const reads = calls.filter(({ f, result }) => f === 'peek' && result !== undefined);
   const fits = (read: Call, own?: Call) =>
-    reaches(updates.filter(({ start }) => start < read.end), inRealTime, (left, state) => !left.includes(own!) && step(state, read).length > 0);
+    reaches(
+      updates.filter(({ start }) => start < read.end),
+      inRealTime,
+      (left, state) => !left.includes(own!) && step(state, read).length > 0,
+    );
   const ownOf = (read: Call) => updates.findLast((one) => inSession(one, read) && Object(one.result).done);
   const verdictOf = (holds: boolean) => (holds ? 'pass' : 'fail');
   return {
@@ -132,7 +157,12 @@ test.each([
   const mayExpire = property === 'ownWrites' ? fc.constant(false) : fc.boolean();
   const agrees = fc.property(histories, forms, mayExpire, (calls, form, expires) => {
     const expected = createTwin(calls, expires)[property]() as keyof typeof seen;
-    const { violations, coverage } = checkAgainstModel(checker, writeModel(form, expires), historyOfTimedCalls(calls), options);
+    const { violations, coverage } = checkAgainstModel(
+      checker,
+      writeModel(form, expires),
+      historyOfTimedCalls(calls),
+      options,
+    );
     // Such a history has no result that depends on the state.
     if (coverage.unjudged.some(({ reason }) => reason === 'vacuous')) return;
     seen[expected]++;

@@ -14,7 +14,8 @@ const SYSTEM = join(PACKAGE_ROOT, 'examples/waitlist/system.yaml');
 const table = readRepositoryFile('docs/own-system.md').match(/^\| Planted `bug` \|.*?\n\n/ms)![0];
 const bugs = [...table.matchAll(/^\| `([a-z-]+)` \|.*\| `([a-z]+)` \| `([a-z-]+)` \|$/gm)].map((row) => row.slice(1));
 
-const joinAs = (client: string, guest: string) => `{client: ${client}, at: n${client[1]}, do: {join: {guest: ${guest}}}}`;
+const joinAs = (client: string, guest: string) =>
+  `{client: ${client}, at: n${client[1]}, do: {join: {guest: ${guest}}}}`;
 const STEPS = `
 scenario: three guests for two seats
 system: ${SYSTEM}
@@ -30,7 +31,11 @@ const scenario = join(folder, 'steps.yaml');
 writeFileSync(scenario, STEPS);
 
 function run(bug: string, consistency: string, out = folder) {
-  const settings = [`bug=${bug}`, `consistency=${consistency}`, `reads=${consistency === 'sequential' ? 'local' : 'primary'}`];
+  const settings = [
+    `bug=${bug}`,
+    `consistency=${consistency}`,
+    `reads=${consistency === 'sequential' ? 'local' : 'primary'}`,
+  ];
   return runCli(['run', scenario, '--sim', ...settings.flatMap((one) => ['--config', one]), '--out', out]);
 }
 
@@ -60,7 +65,17 @@ test('a stored history needs the file of its model', async () => {
 });
 
 test('the search finds a race in its tiny runs', async () => {
-  const flags = ['--config', 'bug=seat-checked-locally', '--first-seed', '3', '--seeds', '1', '--no-shrink', '--jobs', '1'];
+  const flags = [
+    '--config',
+    'bug=seat-checked-locally',
+    '--first-seed',
+    '3',
+    '--seeds',
+    '1',
+    '--no-shrink',
+    '--jobs',
+    '1',
+  ];
   const { code, out } = await runCli(['explore', SYSTEM, ...flags, '--out', folder]);
   expect(out).toContain('a few concurrent requests');
   expect(code).toBe(1);

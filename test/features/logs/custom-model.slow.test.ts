@@ -234,5 +234,7 @@ test('a model with operations checks a log, whose values it gets as `value`', ()
     operations: { push: (values, { value }) => void values.push(value), pop: (values) => ({ value: values.pop() }) },
   };
   expect(verdictOf([...pushes, ...call(1, 'pop', 2)], model)).toBe('pass: ');
-  expect(verdictOf([...pushes, ...call(1, 'pop', 1)], model)).toContain('the model returns {"value": 2} in the state [1, 2]');
+  expect(verdictOf([...pushes, ...call(1, 'pop', 1)], model)).toContain(
+    'the model returns {"value": 2} in the state [1, 2]',
+  );
 });

@@ -22,12 +22,19 @@ export function historyOfTimedCalls(calls: readonly TimedCall[], header: Partial
     const { start = 2 * i, end = start + 1 } = times;
     const common = { v: 'client', node: client, op: i + 1 };
     const invoke = { ...common, k: 'invoke', t: start * 1e6, body: JSON.stringify({ do: f, at: 'n1', ...args }) };
-    return result === undefined ? [invoke] : [invoke, { ...common, k: 'ok', t: end * 1e6, body: JSON.stringify(result) }];
+    return result === undefined
+      ? [invoke]
+      : [invoke, { ...common, k: 'ok', t: end * 1e6, body: JSON.stringify(result) }];
   });
   const spec = { ...minimalHeader().spec, open: true, readOnly: { peek: true, list: true } };
   return historyFromEvents({ nodes: ['n1'], spec, ...header }, events.sort((a, b) => a.t - b.t) as HandWrittenEvent[]);
 }
 
-export function checkAgainstModel(name: string, model: CustomModel, history: History, options: Record<string, unknown> = {}) {
+export function checkAgainstModel(
+  name: string,
+  model: CustomModel,
+  history: History,
+  options: Record<string, unknown> = {},
+) {
   return runChecker(bindModel(name, { model, label: 'model.ts' }), history, options);
 }
