@@ -19,6 +19,14 @@ test('a script reads what the result of its update names', () => {
   expect(listReadsAfter('tip')).toEqual(['list']);
 });
 
+test('after a race, each of its clients reads', () => {
+  const together = ['c1', 'c2'].map((client) => ({ client, at: 'n1', do: 'tip' }));
+  expect(scriptClosingReads(inputs, [{ together }])).toEqual([
+    { client: 'c1', at: 'n1', do: 'list' },
+    { client: 'c2', at: 'n1', do: 'list' },
+  ]);
+});
+
 test('a read that needs the result of another read is named as not tested', () => {
   expect(describeOmittedReads(inputs)).toEqual([expect.stringMatching(/"peek" .* from the read "list"/)]);
 });

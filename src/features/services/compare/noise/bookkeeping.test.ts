@@ -1,8 +1,16 @@
-import { add, type FakeService, get, set, sleep } from '../../../../../test/support/fake-service/program.js';
+import {
+  add,
+  type FakeMember,
+  type FakeService,
+  type FakeTask,
+  get,
+  set,
+  sleep,
+} from '../../../../../test/support/fake-service/program.js';
 import { compareFakeService, createFakeScenario } from '../../../../../test/support/fake-service/run-fake.js';
 import { ATOMIC, LOST_UPDATE } from '../../../../../test/support/fake-service/services.js';
 
-// Numbers that the members' own timers change.
+// Data that the members' own timers, or their reads, change.
 
 const RACE = createFakeScenario(['pay', 'pay']);
 
@@ -70,4 +78,19 @@ describe('a time of last use that is renewed only once it is old', () => {
       paths: ['total.value'],
     });
   });
+});
+
+test('a row that only the first of two reads creates is compared', () => {
+  function* findOrCreateCart({ generateId }: FakeMember): FakeTask {
+    if (!(yield* get('carts'))) yield { command: 'UPSERT', key: 'carts', value: 0, row: { id: generateId() } };
+  }
+  const service: FakeService = {
+    show: findOrCreateCart,
+    *pay(member) {
+      yield* findOrCreateCart(member);
+      yield* add('total', 5);
+    },
+  };
+  const scenario = createFakeScenario(['pay', 'pay'], { reads: ['show'] });
+  expect(compareFakeService(service, scenario)).toMatchObject({ verdict: 'fail', paths: ['carts'], bookkeeping: [] });
 });
