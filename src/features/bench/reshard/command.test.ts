@@ -120,8 +120,8 @@ test('rejects the history of a bank without clusters', async () => {
 });
 
 test.each([
-  [[join(folder, 'none.csv')], 'none.csv: no such file'],
-  [[folder], 'this is a directory'],
+  [[join(folder, 'none.csv')], 'none.csv: no such file. Pass the history.jsonl of a run, or an assignment input.'],
+  [[folder], 'this is a directory. Pass the history.jsonl of a run, or an assignment input.'],
   [[writeFile('empty.csv', '')], 'the input has no transfers'],
   [[writeFile('bad.csv', '1,"(1, 2, x)"')], 'invalid amount "x"'],
   [[INPUT, '--items', '6000'], 'there is no account 6001: the accounts are 1 to 6000'],

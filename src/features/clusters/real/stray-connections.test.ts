@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { listListeningSockets, listTakenPorts } from '../members/listening-ports.js';
@@ -31,6 +31,13 @@ test("on macOS, lsof lists the connections of a member's processes only", async 
   await watchConnections(members, [5001, 5002], (...one) => found.push(one), AbortSignal.abort()).sample();
   expect(found).toEqual([['n1', 5001]]);
   expect(readFileSync(join(folder, 'lsof.calls'), 'utf8')).toMatch(/-a .*-p 501\n$/);
+});
+
+test('on macOS, lsof does not run while no member has a process', async () => {
+  const calls = join(folder, 'lsof.calls');
+  rmSync(calls, { force: true });
+  await watchConnections([{ name: 'n1', listRoots: () => [] }], [5001], () => {}, AbortSignal.abort()).sample();
+  expect(existsSync(calls)).toBe(false);
 });
 
 test('on macOS, members share one netstat and do not wait for it', async () => {

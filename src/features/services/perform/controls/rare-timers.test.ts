@@ -7,7 +7,11 @@ import {
   set,
   sleep,
 } from '../../../../../test/support/fake-service/program.js';
-import { compareFakeService, createFakeScenario } from '../../../../../test/support/fake-service/run-fake.js';
+import {
+  compareFakeService,
+  createFakeScenario,
+  shareFakeService,
+} from '../../../../../test/support/fake-service/run-fake.js';
 import { ATOMIC, LOST_UPDATE } from '../../../../../test/support/fake-service/services.js';
 
 const RACE = createFakeScenario(['pay', 'pay']);
@@ -31,6 +35,12 @@ test('a timer that fires during one serial run needs no fresh members', () => {
 
 test('it hides no bug', () => {
   expect(compareFakeService(withReport(LOST_UPDATE), RACE)).toMatchObject({ verdict: 'fail', paths: ['total.value'] });
+});
+
+test('a dry run does not wait for that timer', () => {
+  const { preview, now } = shareFakeService(withReport(ATOMIC), RACE, 'nats');
+  expect(preview(RACE).paths).toEqual([{ path: 'reports', reason: 'unsteady' }]);
+  expect(now()).toBeLessThan(5e9);
 });
 
 test('work that is only sometimes quick enough is still compared', () => {
