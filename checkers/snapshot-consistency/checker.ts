@@ -72,7 +72,7 @@ export const snapshotConsistency: Checker = {
       told: 'the snapshot that a node returns to a client matches what the node recorded',
       total: 'the states and channels of a snapshot add up to the initial total',
       'torn-read':
-        'a read of all accounts, a scan of a store, and the reads of a transaction each show one point between updates',
+        'a read of all accounts, a scan of a store, the reads of a transaction, and a read against a model each show one point between updates',
     }),
     ...livenessRules({ complete: 'every snapshot that begins eventually completes' }),
     ...SCRIPT_RULES,

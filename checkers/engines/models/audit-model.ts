@@ -1,14 +1,13 @@
 /** Looks for the mistakes by which a user's model refutes a valid history, with calls that the search had no reason to make. */
 
 import { isSameData } from '../../../src/support/data/data-digest.js';
-import { joinWithAnd } from '../../../src/support/text/format-text.js';
 import { unlessOutOfBudget } from '../../base/search-budget.js';
 import type { LinearizationFailure, SearchDoubt } from '../order/model.js';
 import type { ModelProblem, ModelTask } from './check.js';
 import type { GuardedModel } from './guard-model.js';
-import { BrokenModelError, formatModelValue, StateChangeError } from './model-caller.js';
+import { findMisnamedField } from './misnamed-fields.js';
+import { probeModel } from './model-caller.js';
 import { formatModelRequest } from './operations-form.js';
-import { hasFields, listReplyDifferences } from './reply-differences.js';
 import { formatStep } from './step-form.js';
 
 /** The audit takes this many states or operations from each source, so that it costs a few thousand calls. */
@@ -43,25 +42,17 @@ export function auditModel(
       const rejected = broken(findRejectedTimeout(guarded, updates, states));
       return isImported ? rejected : (rejected ?? auditWalk(problem) ?? findUnknownChoice(guarded, updates, states));
     }
-    const unreturned = findUnreturnedField(problem, failure);
+    const misnamed = findMisnamedField(
+      problem,
+      tasks.find(({ operation }) => operation === failure.task.operation)!,
+      states,
+    );
     return (
-      broken(unreturned && `${label}: ${unreturned}`) ??
-      auditWalk(problem) ??
-      findUnknownChoice(guarded, updates, states)
+      broken(misnamed && `${label}: ${misnamed}`) ?? auditWalk(problem) ?? findUnknownChoice(guarded, updates, states)
     );
   });
   problem.allowWork(problem.steps);
   return doubt;
-}
-
-/** Returns undefined if the model fails. The history may not allow this call, so the model need not expect it. */
-export function probeModel<Result>(call: () => Result): Result | undefined {
-  try {
-    return call();
-  } catch (error) {
-    if (error instanceof BrokenModelError && !(error instanceof StateChangeError)) return undefined;
-    throw error;
-  }
 }
 
 function splitByOutcome({ callOf }: GuardedModel, ops: readonly number[]) {
@@ -95,31 +86,6 @@ function findRejectedTimeout(
         probeModel(() => plain.step(state, op))?.some((next) => !isSameData(next, state))
       )
         return `${formatStep(state, callOf(twin))} returned false, so the model may be why no order was found. The output is undefined if an operation timed out: return [true, nextState] then, with the same state if the operation has no effect`;
-  }
-  return undefined;
-}
-
-/** Finds a result that differs only in having another shape than every reply, such as another name for a field. */
-function findUnreturnedField({ guarded, tasks }: ModelProblem, { task, states }: ModelFailure): string | undefined {
-  const { callOf, predict } = guarded;
-  const { f } = callOf(task.op);
-  const outputs = tasks.flatMap(({ op, end }) => (callOf(op).f === f && end !== undefined ? [callOf(op).output] : []));
-  if (!outputs.every(hasFields)) return undefined;
-  const returned = [...new Set(outputs.flatMap(Object.keys))];
-  for (const state of states.slice(-SAMPLE_SIZE)) {
-    const { expected, actual } = probeModel(() => predict!(state, task.op)) ?? {};
-    if ((expected ?? null) === null) continue;
-    if (!hasFields(expected))
-      return `operations.${f} returned ${formatModelValue(expected)}, but the replies have fields. Return an object, such as {${returned[0] ?? 'result'}: VALUE}`;
-    const differing = [...new Set(listReplyDifferences(expected, actual).map(({ path }) => String(path[0])))];
-    // A reply that lacks the field, and has no other in its place, may have lost its value.
-    const spare = returned.filter((field) => !Object.hasOwn(expected, field));
-    if (
-      differing.length > 0 &&
-      spare.length > 0 &&
-      differing.every((field) => !Object.hasOwn(Object(actual), field) && !returned.includes(field))
-    )
-      return `operations.${f} returns "${differing[0]}", which no reply to ${f} has. They have ${joinWithAnd(returned)}. Correct the name in the model, or add the field to the reply`;
   }
   return undefined;
 }
@@ -191,7 +157,11 @@ function listChanges(guarded: GuardedModel, op: number, states: readonly unknown
 function mayReadReply({ predict }: GuardedModel, op: number, states: readonly unknown[]): boolean {
   if (predict === undefined) return true;
   let wasRead = false;
-  const spy = new Proxy({}, { get: () => void (wasRead = true), ownKeys: () => ((wasRead = true), []) });
-  for (const state of states) probeModel(() => predict(state, op, spy));
+  function noteRead<Value>(value: Value): Value {
+    wasRead = true;
+    return value;
+  }
+  const spy = new Proxy({}, { get: () => noteRead(undefined), ownKeys: () => noteRead([]) });
+  for (const state of states) probeModel(() => predict(state, op, { reply: spy }));
   return wasRead;
 }

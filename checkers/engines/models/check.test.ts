@@ -124,6 +124,10 @@ describe('a mistake in the model accuses nobody', () => {
     ],
     ["no operation whose result depends on the model's state", seatsWith({ reserve() {}, list() {} })],
     ['returns "ok", which no reply to reserve has. They have granted', seatsWith({ reserve: () => ({ ok: true }) })],
+    [
+      'reads the argument "name", which no request has, and ignores guest',
+      seatsWith({ reserve: ({ owners }, { seat, name }) => ({ granted: (owners[seat] ??= name) === name }) }),
+    ],
     ['returned true, but the replies have fields', seatsWith({ reserve: () => true as never })],
     ['did two different things in the same state', seatsWith({ reserve: () => ({ granted: ++outside }) })],
     ['left a state that cannot be compared', seatsWith({ reserve: (state) => void (state.at = new Date(0)) })],
@@ -138,6 +142,14 @@ describe('a mistake in the model accuses nobody', () => {
   ])('%s', (message, model) => {
     expect(verdictOf(model, calls)).toMatch(/^unknown: /);
     expect(verdictOf(model, calls)).toContain(message);
+  });
+
+  test('nor does a wrong name in a call that another needs', () => {
+    const model = seatsWith({
+      reserve: (state, args, ...rest) => ({ ok: Object(seats.operations.reserve!(state, args, ...rest)).granted }),
+    });
+    const race = [reserve('ann', true, { end: 9 }), list({ 1: 'ann' }, { client: 'c2' })];
+    expect(verdictOf(model, race)).toMatch(/^unknown: .*returns "ok"/);
   });
 
   test('nor does a step that never changes its state', () => {
@@ -250,6 +262,30 @@ describe('the weaker levels', () => {
     ['read-your-writes', torn, {}, /^unknown: .*fits no state at all/],
     ['read-your-writes', [reserve('ann', true), list({}, { client: 'c2' }), list({ 1: 'ann' })], {}, /^pass/],
   ])('%s (%#)', (checker, calls, header, verdict) => expect(verdictOf(seats, calls, checker, header)).toMatch(verdict));
+
+  describe('with a declared order of updates', () => {
+    const declared = { config: { consistency: 'serializable' } };
+    const model = seatsWith({ free: (state) => void (state.owners = {}) });
+    const free = { f: 'free', result: {} };
+
+    test('an update must follow those that ended before it', () => {
+      const calls = [reserve('ann', true), reserve('bob', true), free, list({ 1: 'bob' })];
+      expect(verdictOf(model, calls, 'serializability')).toBe('pass: ');
+      expect(verdictOf(model, calls, 'serializability', declared)).toMatch(/^fail: No order of the updates/);
+    });
+
+    test("a refusal may come from an old state, but not from one without its client's writes", () => {
+      const calls = (client: string) => [
+        reserve('ann', true),
+        list({ 1: 'ann' }),
+        free,
+        reserve('bob', false, { client }),
+      ];
+      for (const checker of ['serializability', 'snapshot-consistency', 'read-your-writes'])
+        expect(verdictOf(model, calls('c2'), checker, declared)).toBe('pass: ');
+      expect(verdictOf(model, calls('c1'), 'read-your-writes', declared)).toMatch(/^fail/);
+    });
+  });
 
   test('a level that allows more than a serial order is never violated', () => {
     const history = historyOfTimedCalls([reserve('ann', true), reserve('bob', true)]);

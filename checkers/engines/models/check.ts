@@ -149,7 +149,7 @@ function countAllowedSteps({ history, calls, isImported, timeLimit }: Parameters
   if (timeLimit !== undefined)
     return Math.max(DEFAULT_SEARCH_LIMITS.steps, STEPS_PER_SECOND * (timeLimit.seconds ?? 0));
   const isGenerated = !isImported && Object(history.header.scenario).generated === true;
-  return isGenerated ? 400_000 + 4000 * calls.length : DEFAULT_SEARCH_LIMITS.steps;
+  return isGenerated ? 400_000 + 1500 * calls.length : DEFAULT_SEARCH_LIMITS.steps;
 }
 
 /** The share of the steps that a variant of the model gets. Without moves of `anytime`, an order is found at once or does not exist. */

@@ -1,10 +1,10 @@
 import type { Call } from '../../../src/history/call-log.js';
+import type { History } from '../../../src/history/history.js';
 import { failingStep, step } from '../../base/findings.js';
 import type { ViolationStep } from '../../base/verdict.js';
 import { faultLookupOf } from '../../evidence/faults/fault-lookup.js';
-import { probeModel } from './audit-model.js';
 import type { ModelProblem, ModelTask } from './check.js';
-import { formatModelValue } from './model-caller.js';
+import { formatModelValue, probeModel } from './model-caller.js';
 import { formatModelRequest } from './operations-form.js';
 import { hasFields, listReplyDifferences, type ReplyDifference } from './reply-differences.js';
 
@@ -28,7 +28,7 @@ const MAX_LENGTH = { result: 80, state: 160 };
 
 /** Says in one sentence what the model would have returned for a call, in the one of these states that comes closest. */
 export function contrastWithModel(
-  { calls, guarded }: ModelProblem,
+  { history, calls, guarded }: ModelProblem,
   task: ModelTask,
   states: readonly unknown[],
 ): string {
@@ -39,7 +39,8 @@ export function contrastWithModel(
     return differences.length === 0 ? [] : { state, expected, differences };
   });
   const [closest] = predictions.sort((a, b) => a.differences.length - b.differences.length);
-  const where = `in the state ${formatModelValue(closest?.state ?? states.at(-1), MAX_LENGTH.state)}`;
+  const time = guarded.readsTimes ? ` ${formatInterval(history, call)}` : '';
+  const where = `in the state ${formatModelValue(closest?.state ?? states.at(-1), MAX_LENGTH.state)}${time}`;
   const whole = `${call.process} ${formatModelCall(call)}`;
   if (closest === undefined) return `${whole}, which the model rejects ${where}.`;
   const isShort = (value: unknown) => formatModelValue(value).length <= MAX_LENGTH.result;
@@ -50,6 +51,10 @@ export function contrastWithModel(
   return `${call.process} calls ${formatModelRequest(call)}. In its reply, ${listed}. That is ${where}.`;
 }
 
+function formatInterval({ time }: History, { invoke, end }: Call): string {
+  return `between ${Math.floor(time[invoke] / 1e6)} and ${Math.ceil(time[end] / 1e6)} ms`;
+}
+
 function formatDifference({ path, expected, actual }: ReplyDifference): string {
   const place = path.map((key, i) => (typeof key === 'number' ? `[${key}]` : i === 0 ? key : `.${key}`)).join('');
   const format = (value: unknown) =>
@@ -58,11 +63,18 @@ function formatDifference({ path, expected, actual }: ReplyDifference): string {
 }
 
 /** Says whether a difference needs concurrency or a fault. One that needs neither is as likely a mistake in the model. */
-export function describeCircumstances({ history, tasks, isImported, label }: ModelProblem, stuck: ModelTask): string {
-  let latestEnd = -1;
-  for (const { invoke, end = Infinity } of tasks.filter((task) => task.invoke <= stuck.end!)) {
-    if (invoke < latestEnd) return 'No order of the concurrent operations explains that.';
-    latestEnd = end;
+export function describeCircumstances(
+  { history, guarded, tasks, isImported, label }: ModelProblem,
+  stuck: ModelTask,
+): string {
+  const latestEnd = { any: -1, update: -1 };
+  for (const { op, invoke, end = Infinity } of tasks.filter((task) => task.invoke <= stuck.end!)) {
+    // Reads that overlap only each other have one outcome.
+    const isRead = guarded.isRead(op);
+    if (invoke < (isRead ? latestEnd.update : latestEnd.any))
+      return 'No order of the concurrent operations explains that.';
+    latestEnd.any = Math.max(latestEnd.any, end);
+    if (!isRead) latestEnd.update = end;
   }
   if (!isImported && faultLookupOf(history)(-1, stuck.end!)) return '';
   return `No requests had overlapped and no fault had occurred, so check ${label} as well as the system.`;

@@ -94,6 +94,7 @@ export function guardModel(model: CustomModel, options: GuardOptions) {
     /** Absent for a model with `step`, which only accepts or rejects a result. */
     predict: form.predict,
     operationOf,
+    readsTimes: !options.ignoresCall,
     hasPartitions: model.partition !== undefined,
     partitionOf,
     isRead,

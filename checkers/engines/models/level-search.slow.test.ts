@@ -121,8 +121,10 @@ function createTwin(calls: Call[], expires: boolean) {
     );
   const hasOrder = (among: Call[], mustPrecede: MustPrecede) =>
     reaches(among, mustPrecede, (left) => left.every(({ result }) => result === undefined));
-  const updates = calls.filter(({ f }) => f !== 'peek');
-  const reads = calls.filter(({ f, result }) => f === 'peek' && result !== undefined);
+  // A refusal counts as a read.
+  const isRead = ({ f, result }: Call) => f === 'peek' || Object(result).done === false;
+  const updates = calls.filter((call) => !isRead(call));
+  const reads = calls.filter((call) => isRead(call) && call.result !== undefined);
   const fits = (read: Call, own?: Call) =>
     reaches(
       updates.filter(({ start }) => start < read.end),
@@ -132,6 +134,8 @@ function createTwin(calls: Call[], expires: boolean) {
   const ownOf = (read: Call) => updates.findLast((one) => inSession(one, read) && Object(one.result).done);
   const verdictOf = (holds: boolean) => (holds ? 'pass' : 'fail');
   return {
+    /** The checks of reads may then say that the updates have no order, or that this call fits none. */
+    hasImpossibleRefusal: () => reads.some((read) => read.f !== 'peek' && !fits(read)),
     linearizable: () => verdictOf(hasOrder(calls, inRealTime)),
     serializable: () => verdictOf(hasOrder(calls, () => false)),
     sequential: () => verdictOf(hasOrder(calls, inSession)),
@@ -150,13 +154,14 @@ test.each([
   ['sequential', 'serializability', { level: 'strong-session-serializable' }],
   ['snapshots', 'snapshot-consistency', {}],
   ['ownWrites', 'read-your-writes', {}],
-] as const)('%s agrees with brute force', (property, checker, options) => {
+] as const)('%s agrees with brute force', async (property, checker, options) => {
   const seen = { pass: 0, fail: 0, unknown: 0 };
   const forms = fc.constantFrom('operations', 'keys', 'step');
   // A refusal that follows an expiry changes the state, so the twin could not say which updates are writes.
   const mayExpire = property === 'ownWrites' ? fc.constant(false) : fc.boolean();
   const agrees = fc.property(histories, forms, mayExpire, (calls, form, expires) => {
-    const expected = createTwin(calls, expires)[property]() as keyof typeof seen;
+    const twin = createTwin(calls, expires);
+    const expected = twin[property]() as keyof typeof seen;
     const { violations, coverage } = checkAgainstModel(
       checker,
       writeModel(form, expires),
@@ -165,9 +170,14 @@ test.each([
     );
     // Such a history has no result that depends on the state.
     if (coverage.unjudged.some(({ reason }) => reason === 'vacuous')) return;
+    // Nothing shows whether `step` needs the reply to an operation that never got one.
+    if (form === 'step' && coverage.unjudged.some(({ code }) => code === 'too-many-choices')) return;
     seen[expected]++;
-    expect(violations.length > 0 ? 'fail' : coverage.unjudged.length > 0 ? 'unknown' : 'pass').toBe(expected);
+    const verdict = violations.length > 0 ? 'fail' : coverage.unjudged.length > 0 ? 'unknown' : 'pass';
+    if (['snapshots', 'ownWrites'].includes(property) && twin.hasImpossibleRefusal())
+      expect(verdict === 'pass' && expected !== 'pass').toBe(false);
+    else expect(verdict).toBe(expected);
   });
-  fc.assert(agrees, { seed: 1, numRuns: 250 });
+  await fc.assert(agrees, { seed: 1, numRuns: 250 });
   expect(Math.min(seen.pass, seen.fail)).toBeGreaterThan(1);
 });

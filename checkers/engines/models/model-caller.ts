@@ -67,6 +67,16 @@ export function createModelCaller() {
   return { callModel, disprove };
 }
 
+/** Returns undefined if the model fails. The history may not allow this call, so the model need not expect it. */
+export function probeModel<Result>(call: () => Result): Result | undefined {
+  try {
+    return call();
+  } catch (error) {
+    if (error instanceof BrokenModelError && !(error instanceof StateChangeError)) return undefined;
+    throw error;
+  }
+}
+
 /** Throws BrokenModelError unless the value is plain data. `verb` says how it has come from the call. */
 export function digestModelValue(value: unknown, describe: () => string, verb = 'returned a value'): DataDigest {
   try {

@@ -1,9 +1,9 @@
 /** A model must be able to fail. These functions find the completed calls whose results depend on its state. */
 
 import { addIfAbsent } from '../../../src/support/collections.js';
-import { probeModel } from './audit-model.js';
 import type { ModelProblem, ModelTask } from './check.js';
 import type { NumberedModel } from './guard-model.js';
+import { probeModel } from './model-caller.js';
 
 /** Whether the initial state cannot explain a call, so that it has seen the effect of another. */
 export function hasSeenUpdate({ guarded: { plain } }: ModelProblem, { op, end }: ModelTask): boolean {

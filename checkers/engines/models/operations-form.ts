@@ -37,15 +37,16 @@ export function createOperationsForm(
   /** The search asks for the digest of each result. */
   const latest = { result: undefined as unknown, digest: digestData(null) };
 
-  /** `replacement` takes the place of the observed reply, and is not copied. */
-  function predict(state: unknown, op: number, replacement?: object): Prediction {
+  /** `spies` show what a function reads. They wrap its arguments, or take the place of its reply. */
+  function predict(state: unknown, op: number, spies?: { args?(args: object): object; reply?: object }): Prediction {
     const { call, context } = operations[op];
     const perform = functionOf(call);
     const args = isImported ? toLogFields(call.input, call.key) : call.input;
     const reply = isImported && call.output !== undefined ? toLogFields(call.output) : call.output;
     const describe = () => `${formatModelRequest(call)} in the state ${formatModelValue(state)}`;
     const changed = copyData(state);
-    const given = [copyData(args) as object, replacement ?? copyData(reply)] as const;
+    const copied = copyData(args) as object;
+    const given = [spies?.args?.(copied) ?? copied, spies?.reply ?? copyData(reply)] as const;
     const hint = reply === undefined && perform.length > 2 ? NO_REPLY_HINT : '';
     const expected = callModel(
       perform,

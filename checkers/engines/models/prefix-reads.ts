@@ -7,7 +7,6 @@
  * read that fits no prefix is therefore a violation only if the system file declares that order.
  */
 
-import { BANK_LEVELS, declaredLevelOf } from '../../../src/history/bank-consistency.js';
 import { isSameData } from '../../../src/support/data/data-digest.js';
 import { listDistinctData } from '../../../src/support/data/data-set.js';
 import { firstAbove } from '../../../src/support/numbers.js';
@@ -15,11 +14,13 @@ import type { Findings } from '../../base/checker.js';
 import type { Explanation } from '../../base/findings.js';
 import { BudgetExhaustedError } from '../../base/search-budget.js';
 import type { SearchDoubt } from '../order/model.js';
-import { auditModel, type ModelFailure, probeModel } from './audit-model.js';
+import { auditModel, type ModelFailure } from './audit-model.js';
 import { type ModelProblem, type ModelTask, withoutLostReads } from './check.js';
 import { contrastWithModel, listLikelySources, stepOfModelCall } from './explain-model.js';
 import { type LevelResult, searchLevel, type WholeModel, type WrappedModel } from './level-search.js';
+import { probeModel } from './model-caller.js';
 import { hasSeenUpdate } from './model-observations.js';
+import { declaresOneOrder, orderUpdates, type UpdateOrder } from './update-order.js';
 
 export function checkModelSnapshots(problem: ModelProblem): Findings {
   return checkReads(problem, { rule: 'torn-read', counter: 'snapshots', needsOwnWrites: false });
@@ -40,16 +41,13 @@ interface ReadRequirement {
 const MAX_SEARCHES = 40;
 
 function checkReads(problem: ModelProblem, { rule, counter, needsOwnWrites }: ReadRequirement): Findings {
-  const { guarded } = problem;
   const findings = problem.createFindings();
   const tasks = withoutLostReads(problem, problem.tasks);
-  const updates = tasks.filter(({ op }) => !guarded.isRead(op));
   const leaveOpen = ({ reason, why, code }: SearchDoubt) => {
     findings.unjudged(rule, reason, why, code);
     return findings.done({ [counter]: 1 });
   };
-  const linearized = searchLevel(problem, tasks, 0.3);
-  const ordered = linearized.is === 'found' ? linearized : searchLevel(problem, updates, 0.5);
+  const { result: ordered, updates, reads } = findFirstOrder(problem, tasks);
   if (ordered.is === 'undecided') return leaveOpen(ordered.doubt);
   if (ordered.is === 'refuted') return leaveOpen(auditModel(problem, updates, ordered.failure) ?? NO_ORDER_OF_UPDATES);
 
@@ -58,7 +56,7 @@ function checkReads(problem: ModelProblem, { rule, counter, needsOwnWrites }: Re
   let usedAnytime = ordered.usedAnytime;
   let observations = 0;
   let searches = 0;
-  for (const read of tasks.filter(({ op }) => guarded.isRead(op))) {
+  for (const read of reads) {
     problem.allowWork(problem.steps);
     const own = needsOwnWrites ? first.findOwnUpdate(read) : undefined;
     if (needsOwnWrites && own === undefined) continue;
@@ -84,6 +82,14 @@ function checkReads(problem: ModelProblem, { rule, counter, needsOwnWrites }: Re
   return problem.noteAnytime(findings.done({ [counter]: observations }), usedAnytime);
 }
 
+/** A linearization is the best start, because every read fits one of its prefixes. */
+function findFirstOrder(problem: ModelProblem, tasks: readonly ModelTask[]): UpdateOrder {
+  const result = searchLevel(problem, tasks, 0.3);
+  if (result.is !== 'found') return orderUpdates(problem, tasks);
+  const { isRead } = problem.guarded;
+  return { result, updates: tasks.filter(({ op }) => !isRead(op)), reads: tasks.filter(({ op }) => isRead(op)) };
+}
+
 const NO_ORDER_OF_UPDATES: SearchDoubt = {
   reason: 'ambiguous',
   why: 'the updates have no order that respects real time and gives their results, so no state is known to compare the reads with. The checks linearizability and serializability can show why',
@@ -101,11 +107,9 @@ function findExcuse(
   read: ModelTask,
   own: ModelTask | undefined,
 ): SearchDoubt | undefined {
-  const { header } = problem.history;
-  const level = declaredLevelOf(header);
   const subject = `the result of ${problem.calls[read.operation].f} (event ${read.end})`;
   const ambiguous = (why: string): SearchDoubt => ({ reason: 'ambiguous', why, code: 'unstated-assumption' });
-  if (level === undefined || !BANK_LEVELS[level].hasOneOrder)
+  if (!declaresOneOrder(problem.history.header))
     return ambiguous(
       `${subject} fits no single order of the updates. That is a violation if all replicas apply updates in one order. If so, set "config: {consistency: serializable}"`,
     );
@@ -123,7 +127,7 @@ function searchPrefix(
   read: ModelTask,
   own: ModelTask | undefined,
 ): LevelResult {
-  const begun = updates.filter(({ invoke }) => invoke < read.end!);
+  const begun = updates.filter(({ invoke, operation }) => invoke < read.end! && operation !== read.operation);
   const tasks = [
     ...begun.map(({ end, ...task }) => (end! < read.end! ? { ...task, end } : task)),
     { ...read, invoke: -1 },

@@ -8,6 +8,7 @@ import { type ModelProblem, type ModelTask, withoutLostReads } from './check.js'
 import { contrastWithModel, stepOfModelCall } from './explain-model.js';
 import { type LevelResult, searchLevel, type WholeModel, type WrappedModel } from './level-search.js';
 import { hasSeenUpdate } from './model-observations.js';
+import { declaresOneOrder, orderUpdates } from './update-order.js';
 
 export interface SerialOrderRequest {
   /** Which order of the calls the serial one must keep. */
@@ -23,13 +24,18 @@ const RULE = 'no-order';
  * linearization, then lets the reads come early, and then every call. Only the last search can refute, and only a small history.
  */
 export function serializeWithModel(problem: ModelProblem, { keeps, weakerLevel }: SerialOrderRequest): Findings {
-  const { guarded } = problem;
+  const { guarded, history } = problem;
   const tasks = withoutLostReads(problem, problem.tasks);
   const wrap = keeps === 'session' ? (model: WholeModel) => keepSessionOrder(problem, tasks, model) : undefined;
   const mayComeEarly = [({ op }: ModelTask) => guarded.isRead(op), () => true];
   let searched = tasks;
   let result: LevelResult = searchLevel(problem, tasks, keeps === 'real-time' ? 1 : 0.3);
-  for (const mayMove of keeps === 'real-time' ? [] : mayComeEarly) {
+  // A declared level also puts the updates in real-time order. That can be refuted in a far longer history.
+  const isDeclared = history.header.config.consistency !== undefined && declaresOneOrder(history.header);
+  const ofUpdates = isDeclared && result.is !== 'found' ? orderUpdates(problem, tasks) : undefined;
+  const isOfUpdates = ofUpdates?.result.is === 'refuted';
+  if (isOfUpdates) ({ result, updates: searched } = ofUpdates);
+  for (const mayMove of keeps === 'real-time' || isOfUpdates ? [] : mayComeEarly) {
     if (result.is === 'found') break;
     searched = invokeEarly(problem, tasks, mayMove);
     result = searchLevel(problem, searched, 0.5, wrap);
@@ -48,7 +54,10 @@ export function serializeWithModel(problem: ModelProblem, { keeps, weakerLevel }
       `the operations have no serial order, and a model cannot show whether ${weakerLevel} allows that`,
     );
   else if (result.is === 'refuted')
-    findings.violation(RULE, ...explainMissingOrder(problem, tasks, result.failure, keeps));
+    findings.violation(
+      RULE,
+      ...explainMissingOrder(problem, searched, result.failure, isOfUpdates ? 'updates' : keeps),
+    );
   return findings.done(counts);
 }
 
@@ -98,7 +107,8 @@ function keepSessionOrder(
 
 const MAX_LISTED_OPERATIONS = 8;
 
-const ORDER_NAMES: Record<SerialOrderRequest['keeps'], string> = {
+const ORDER_NAMES = {
+  updates: 'No order of the updates that respects real time gives all their results, as "consistency" requires',
   none: 'No order of the operations gives all their results, whenever they were sent',
   session: "No order of the operations that keeps each client's order gives all their results",
   'real-time': 'No order of the operations that respects real time gives all their results',
@@ -108,7 +118,7 @@ function explainMissingOrder(
   problem: ModelProblem,
   tasks: readonly ModelTask[],
   { task, states }: ModelFailure,
-  keeps: SerialOrderRequest['keeps'],
+  order: keyof typeof ORDER_NAMES,
 ): Explanation {
   const { calls } = problem;
   const stuck = calls[task.operation];
@@ -116,7 +126,7 @@ function explainMissingOrder(
     .map(({ operation }) => calls[operation])
     .filter((call) => call !== stuck && call.invoke < stuck.end);
   return [
-    `${ORDER_NAMES[keeps]}. ${contrastWithModel(problem, task, states)}`,
+    `${ORDER_NAMES[order]}. ${contrastWithModel(problem, task, states)}`,
     ...others.slice(-MAX_LISTED_OPERATIONS).map((call) => stepOfModelCall(call)),
     stepOfModelCall(stuck, 'which fits no order with those'),
   ];

@@ -4,6 +4,7 @@ import { readModelCalls } from './model-calls.js';
 const spec = {
   ...minimalHeader().spec,
   messages: { order_ok: { says: '', from: 'node', to: 'any', answers: 'order', body: {} } as const },
+  errorClasses: { '*': { busy: 'refused' as const } },
   errorResults: { order: { 22: { ordered: false } } },
 };
 
@@ -51,6 +52,11 @@ test.each<[string, Parameters<typeof readTimedOutCall>, object]>([
     { outcome: 'ok', output: { ordered: false } },
   ],
   ['a lost definite error had no effect', [true, { type: 'error', code: 11 }], { outcome: 'fail' }],
+  [
+    'nor had a result that a row calls refused',
+    [true, { type: 'order_ok', ok: false, error: 'busy' }],
+    { outcome: 'fail' },
+  ],
   ['any other error leaves the outcome open', [true, { type: 'error', code: 13 }], { outcome: 'info' }],
   [
     'so does a reply that a function would have converted',

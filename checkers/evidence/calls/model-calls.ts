@@ -1,6 +1,7 @@
 import type { Call } from '../../../src/history/call-log.js';
-import { findErrorRow } from '../../../src/history/error-table.js';
+import { findErrorRow, statusOfReply } from '../../../src/history/error-table.js';
 import { HTTP_STATUS } from '../../../src/history/event.js';
+import type { SystemSpec } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { inCheckWordsByStep } from '../../../src/history/meaning-view.js';
 import { RAW_OPERATION } from '../../../src/history/raw-requests.js';
@@ -34,9 +35,7 @@ export function readModelCalls(history: History, plainOperations: readonly strin
   function readEnding(operation: number, name: string): Ending {
     if (ending[operation] === ENDED_FAIL) return { outcome: 'fail', output: undefined, end: end[operation] };
     if (ending[operation] === ENDED_OK)
-      return stated[operation] === ENDED_INFO
-        ? UNKNOWN
-        : { outcome: 'ok', output: unwrapResult(result(operation)), end: end[operation] };
+      return stated[operation] === ENDED_INFO ? UNKNOWN : readResult(spec, name, result(operation), end[operation]);
     if (!plainOperations.includes(name)) return UNKNOWN;
     if (isUndelivered(history, invoke[operation])) return { outcome: 'fail', output: undefined, end: end[operation] };
     replies ??= Map.groupBy(clientRepliesOf(history), (reply) => reply.operation);
@@ -63,10 +62,21 @@ export function readModelCalls(history: History, plainOperations: readonly strin
       end: endRow,
     };
     if (input.key !== undefined) call.key = input.key;
-    if (isReplyLost) call.isReplyLost = true;
+    if (isReplyLost && outcome === 'ok') call.isReplyLost = true;
     calls.push(call);
   }
   return calls;
+}
+
+const TOO_MANY_REQUESTS = 429;
+
+/** A service's result has a status. Like a row of `errors`, that may say that the request was not served. */
+function readResult(spec: SystemSpec, name: string, result: Record<string, unknown>, end: number): Ending {
+  const row = findErrorRow(spec, name, result);
+  const status = row === undefined ? (statusOfReply(spec, result) ?? 0) : 0;
+  if (row === 'unknown' || status >= 500) return UNKNOWN;
+  if (typeof row === 'string' || status === TOO_MANY_REQUESTS) return { outcome: 'fail', output: undefined, end };
+  return { outcome: 'ok', output: unwrapResult(result), end };
 }
 
 /** For an operation without a completion: whether its request never reached a node. Such an operation is the last of its process. */
@@ -96,5 +106,7 @@ function readLostReply(history: History, name: string, reply: ObservedReply): En
     return { outcome: 'fail', output: undefined, end: reply.row };
   const { type, msg_id: _id, in_reply_to: _request, [HTTP_STATUS]: _status, ...fields } = body;
   const isResult = row === undefined && history.header.spec.messages[String(type)]?.answers !== undefined;
-  return isResult && type !== 'error' ? { ...completed, output: unwrapResult(fields) } : UNKNOWN;
+  return isResult && type !== 'error'
+    ? { ...readResult(history.header.spec, name, fields, reply.row), isReplyLost: true }
+    : UNKNOWN;
 }

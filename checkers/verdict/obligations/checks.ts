@@ -103,6 +103,8 @@ function requireVerdict(facts: RunFacts, check: CheckResult): Obligation {
     return obligation.note(why, { group, cause: 'chance', isQuiet: true, isRequiredOnce: true });
   const isPrevented = coverage.unjudged.length > 0 && coverage.unjudged.every((one) => one.reason === 'precondition');
   if (isPrevented && author !== 'user') return obligation.excused(why, { isQuiet: true });
+  // Its reason says what to correct, and such a system has no other check to fall back on.
+  if (check.by?.usesModel && cause === 'defect') return obligation.open(why, { group, cause });
   const remedy = isPrevented ? 'Remove that fault, declare it under "tolerates"' : 'Give the check what it lacks';
   return obligation.open(`${why}. ${remedy}, or list the check as {${checker}: {optional: true}}`, {
     group,

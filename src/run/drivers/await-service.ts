@@ -22,6 +22,8 @@ export interface ServiceWait {
   mix: ScenarioWorkload['mix'];
   /** Reads leave the state as it is. Without any in the mix, nothing is awaited. */
   onlyReads?: boolean;
+  /** Probes one node after the other, so that no requests overlap. */
+  isInTurn?: boolean;
   /** How long to wait at most, in ns. */
   patience: number;
 }
@@ -34,7 +36,7 @@ const isUnavailable = (found: ReplyClass) => found.class === 'redirected' || fou
 
 /** `done` gets the last error if every request was turned away until the patience was spent. Silence is left to the checks. */
 export function awaitService(
-  { mix, onlyReads, patience }: ServiceWait,
+  { mix, onlyReads, isInTurn, patience }: ServiceWait,
   requests: RequestGenerator,
   ports: ServicePorts,
   done: (refusal?: string) => void,
@@ -83,8 +85,11 @@ export function awaitService(
   function runRound(round: number): void {
     const targets = isServed() ? listSlowNodes() : nodes;
     const timeout = Math.max(FIRST_TIMEOUT, Math.min(FIRST_TIMEOUT * 2 ** round, start + patience - now()));
+    const probeInTurn = (i: number): void =>
+      i < targets.length ? probe(targets[i], 0, timeout, () => probeInTurn(i + 1)) : endRound(round);
     let open = targets.length;
-    for (const at of targets) probe(at, 0, timeout, () => --open === 0 && endRound(round));
+    if (isInTurn) probeInTurn(0);
+    else for (const at of targets) probe(at, 0, timeout, () => --open === 0 && endRound(round));
   }
 
   function endRound(round: number): void {

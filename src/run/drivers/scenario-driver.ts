@@ -32,7 +32,7 @@ export function createScenarioDriver(
       running = runWorkload(load, context, load.calm === undefined ? finish : calmDown, requests);
     }
     if (!load.awaitService) return begin();
-    awaitServiceOrStop({ mix: load.mix }, requests, context, done, () => {
+    awaitServiceOrStop({ mix: load.mix, isInTurn: load.clients === 1 }, requests, context, done, () => {
       context.recordWarmedUp();
       if (load.episodes === undefined) context.startFaults();
       begin();

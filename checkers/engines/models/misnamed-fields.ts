@@ -1,0 +1,83 @@
+/** Finds a name that a model's `operations` use, and that the system does not. Only the model or the system file can be wrong then. */
+
+import { joinWithAnd } from '../../../src/support/text/format-text.js';
+import type { ModelProblem, ModelTask } from './check.js';
+import type { GuardedModel } from './guard-model.js';
+import { formatModelValue, probeModel } from './model-caller.js';
+import { hasFields, listReplyDifferences, matchesReply } from './reply-differences.js';
+
+/** `stuck` is the call at which a search has failed, and `states` are some that it has reached. Returns a clause. */
+export function findMisnamedField(
+  { guarded, tasks, isImported }: ModelProblem,
+  stuck: ModelTask,
+  states: readonly unknown[],
+): string | undefined {
+  const begun = tasks.filter(({ invoke }) => invoke <= stuck.end!);
+  const byName = Map.groupBy(tasks, ({ op }) => guarded.callOf(op).f);
+  // The search may blame a call that needs another, which it could not place.
+  for (const { op } of begun.filter(({ end = -1 }) => end >= stuck.end!)) {
+    const alike = byName.get(guarded.callOf(op).f)!;
+    const found = findUnreturnedField(guarded, op, alike, states);
+    if (found !== undefined) return found;
+  }
+  // In a log, `args` has each value under two names.
+  for (const [name, alike] of isImported ? [] : byName) {
+    const found = findUnsentArgument(guarded, name, alike, states);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+/** Finds a result that differs only in having another shape than every reply. */
+function findUnreturnedField(
+  { callOf, predict }: GuardedModel,
+  op: number,
+  alike: readonly ModelTask[],
+  states: readonly unknown[],
+): string | undefined {
+  const { f } = callOf(op);
+  const outputs = alike.flatMap((task) => (task.end === undefined ? [] : [callOf(task.op).output]));
+  const predictions = states.flatMap((state) => probeModel(() => predict!(state, op)) ?? []);
+  if (!outputs.every(hasFields) || predictions.some(({ expected, actual }) => matchesReply(expected, actual)))
+    return undefined;
+  const returned = [...new Set(outputs.flatMap(Object.keys))];
+  for (const { expected, actual } of predictions) {
+    if (expected === null) continue;
+    if (!hasFields(expected))
+      return `operations.${f} returned ${formatModelValue(expected)}, but the replies have fields. Return an object, such as {${returned[0] ?? 'result'}: VALUE}`;
+    const differing = listReplyDifferences(expected, actual).map(({ path }) => String(path[0]));
+    // A reply that lacks the field, and has no other in its place, may have lost its value.
+    const hasSpare = returned.some((field) => !Object.hasOwn(expected, field));
+    if (hasSpare && differing.every((field) => !Object.hasOwn(Object(actual), field) && !returned.includes(field)))
+      return `operations.${f} returns "${differing[0]}", which no reply to ${f} has. They have ${joinWithAnd(returned)}. Correct the name in the model, or add the field to the reply`;
+  }
+  return undefined;
+}
+
+const SAMPLED_CALLS = 8;
+
+/** Finds an argument that the model reads and no request has, if it also ignores one that they have. */
+function findUnsentArgument(
+  { callOf, predict }: GuardedModel,
+  name: string,
+  alike: readonly ModelTask[],
+  states: readonly unknown[],
+): string | undefined {
+  const sent = new Set(alike.flatMap(({ op }) => Object.keys(callOf(op).input as object)));
+  const read = new Set<string>();
+  for (const { op } of alike.slice(0, SAMPLED_CALLS)) {
+    const watch = (args: object) =>
+      new Proxy(args, {
+        get(target, field) {
+          if (typeof field === 'string' && field !== 'toJSON' && !(field in Object.prototype)) read.add(field);
+          return Reflect.get(target, field);
+        },
+      });
+    for (const state of states) probeModel(() => predict!(state, op, { args: watch }));
+  }
+  const [unsent] = read.difference(sent);
+  // A model seldom needs the ID of a request.
+  const ignored = [...sent.difference(read)].filter((field) => field !== 'tx');
+  if (unsent === undefined || ignored.length === 0) return undefined;
+  return `operations.${name} reads the argument "${unsent}", which no request has, and ignores ${joinWithAnd(ignored)}. Correct the name in the model or under "args"`;
+}
