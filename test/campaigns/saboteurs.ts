@@ -1,7 +1,7 @@
 import { createSeedTally, type SeedTally } from '../../src/features/search/explore/tally.js';
 import { findWrongVerdict, SEARCH_CELLS, SEEDS_TO_FAIL, searchCell } from '../support/saboteurs/search-matrix.js';
 import type { Blueprint } from '../support/saboteurs/systems/blueprint.js';
-import { chooseBlueprint } from '../support/saboteurs/systems/choose-blueprint.js';
+import { chooseBlueprint, chooseModelledBlueprint } from '../support/saboteurs/systems/choose-blueprint.js';
 import { sabotageBlueprint } from '../support/saboteurs/systems/sabotages.js';
 import { trySystem } from '../support/saboteurs/systems/try-system.js';
 import type { Campaign } from './campaign.js';
@@ -12,6 +12,8 @@ const CELLS = new Map(SEARCH_CELLS.map((cell) => [cell.name, cell]));
 const GENERATED = new Map<string, (seed: number) => Blueprint>([
   ['generated system that is correct', chooseBlueprint],
   ['generated system with a sabotage', (seed) => sabotageBlueprint(chooseBlueprint(seed), seed)],
+  ['generated system that satisfies its model', chooseModelledBlueprint],
+  ['generated system with a model and a sabotage', (seed) => sabotageBlueprint(chooseModelledBlueprint(seed), seed)],
 ]);
 
 export const saboteursCampaign: Campaign = {

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { openScenario } from '../../src/run/open-scenario.js';
 import { runInSimulation } from '../../src/run/simulate-in-memory.js';
 import type { Blueprint } from '../support/saboteurs/systems/blueprint.js';
-import { chooseBlueprint } from '../support/saboteurs/systems/choose-blueprint.js';
+import { chooseBlueprint, chooseModelledBlueprint } from '../support/saboteurs/systems/choose-blueprint.js';
 import { sabotageBlueprint } from '../support/saboteurs/systems/sabotages.js';
 import {
   summarizeBlueprint,
@@ -55,6 +55,20 @@ test.each([
   ['collected snapshots fail if a transfer is in the wrong channel', 147, 'long-run', 'misfiles a transfer in flight'],
 ] as const)('%s', async (_, seed, scenario, sabotage) => {
   const system = { ...chooseBlueprint(seed), host: 'inside' as const, sabotage };
+  const { wrongVerdict } = await trySystem(system, { only: [`reference-edge-${scenario}`] });
+  expect(wrongVerdict).toBeUndefined();
+});
+
+test.each([
+  ['an auction whose model has step passes', 36, 'unreliable-links', undefined],
+  ['it fails if it accepts a tie', 36, 'long-run', 'accepts a tie'],
+  ['orders on replicas that lag pass', 10, 'slow-links', undefined],
+  ['they fail if a replica ignores the session', 10, 'slow-links', 'ignores the session'],
+  ['orders fail if they reuse an ID', 65, 'long-run', 'reuses an ID'],
+  ['holds with a deadline pass', 7, 'long-run', undefined],
+  ['they fail if they never expire', 7, 'one-client-waits', 'never expires a hold'],
+] as const)('against a model: %s', async (_, seed, scenario, sabotage) => {
+  const system = { ...chooseModelledBlueprint(seed), sabotage };
   const { wrongVerdict } = await trySystem(system, { only: [`reference-edge-${scenario}`] });
   expect(wrongVerdict).toBeUndefined();
 });

@@ -6,6 +6,9 @@
 /** Data that a state machine holds, and that any suitable architecture can serve. */
 export type DataType = 'ledger' | 'register' | 'map' | 'set' | 'counter' | 'queue' | 'transactions';
 
+/** Data that no meaning fits, so that only a model can check it. The system chooses the IDs of `orders`, and `holds` expire. */
+export type ModelledData = 'auction' | 'orders' | 'holds';
+
 /** A system that is a protocol between its nodes. */
 export type Protocol = 'lock' | 'lease' | 'broadcast' | 'snapshots';
 
@@ -50,10 +53,24 @@ export type SabotageName =
   | 'lets a reader join a writer'
   | 'records after a later transfer'
   | 'misfiles a transfer in flight'
-  | 'reuses a fencing token';
+  | 'reuses a fencing token'
+  | 'accepts a tie'
+  | 'reuses an ID'
+  | 'cancels an order twice'
+  | 'expires holds early'
+  | 'never expires a hold';
+
+export interface ModelBlueprint {
+  form: 'operations' | 'step';
+  hasPartition: boolean;
+  /** Whether the model says when a hold must have expired. */
+  hasDeadline: boolean;
+  /** Whether a node refuses with an error, which the system file maps to a result. */
+  refusesWithError: boolean;
+}
 
 export interface OperationBlueprint {
-  /** A meaning of the vocabulary, or `work` or `say`, which have none. `getInTxn` and `putInTxn` carry a `txn`. */
+  /** A meaning of the vocabulary, or `work`, `say` or an operation of a model, which have none. `getInTxn` and `putInTxn` carry a `txn`. */
   kind: string;
   name: string;
   request?: string;
@@ -66,7 +83,7 @@ export interface OperationBlueprint {
 }
 
 export interface Blueprint {
-  data: DataType | Protocol;
+  data: DataType | ModelledData | Protocol;
   architecture: Architecture;
   host: HostKind;
   nodeCounts?: number[];
@@ -77,7 +94,7 @@ export interface Blueprint {
   hasDecimals: boolean;
   /** How a store with interactive transactions isolates them. */
   isolation?: 'snapshot' | 'optimistic' | 'locking';
-  /** Without any, a ledger gets those of its level. */
+  /** Without any, a ledger or a system with a model gets those of its level. */
   checks: string[];
   consistency?: string;
   tolerates: { loss?: boolean; duplication?: boolean; reordering?: boolean; crashes?: boolean };
@@ -107,6 +124,8 @@ export interface Blueprint {
    * have sent minus what they have received. A `collector` returns the channels to the client.
    */
   algorithm?: 'colors' | 'counters' | 'collector' | 'stop-the-world';
+  /** Present if the data is `ModelledData`. */
+  model?: ModelBlueprint;
   sabotage?: SabotageName;
 }
 
@@ -124,7 +143,12 @@ export const EXTRAS = [
 
 export type Extra = (typeof EXTRAS)[number];
 
-export const isRead = (kind: string): boolean => ['read', 'get', 'scan', 'balance', 'balances'].includes(kind);
+export const MAX_OPEN_ORDERS = 3;
+
+export const isModelled = (data: Blueprint['data']): data is ModelledData =>
+  ['auction', 'orders', 'holds'].includes(data);
+
+export const isRead = (kind: string): boolean => ['read', 'get', 'scan', 'balance', 'balances', 'view'].includes(kind);
 
 export const meaningOfKind = (kind: string): string => kind.replace(/InTxn$/, '');
 
@@ -137,5 +161,5 @@ export const hasOperation = ({ operations }: Pick<Blueprint, 'operations'>, ...k
 
 export const isExclusiveLock = ({ permits, sharedField }: Blueprint): boolean => (permits ?? sharedField) === undefined;
 
-/** A lease must outlast a round trip, however short the other timers are. */
+/** A lease or a hold must outlast a round trip, however short the other timers are. */
 export const leaseMsOf = ({ timerMs }: Blueprint): number => Math.min(Math.max(timerMs, 500), 5000);

@@ -1,14 +1,26 @@
-import { type Architecture, type Blueprint, EXTRAS, type HostKind, hasOperation, isService } from './blueprint.js';
+import {
+  type Architecture,
+  type Blueprint,
+  EXTRAS,
+  type HostKind,
+  hasOperation,
+  isModelled,
+  isService,
+  type ModelBlueprint,
+  type ModelledData,
+} from './blueprint.js';
 import { type Choices, createChoices } from './choices.js';
 import { chooseOperations } from './choose-operations.js';
 import { chooseProtocolVariant } from './choose-protocol.js';
 
 type Data = Blueprint['data'];
 
-const DATA_WEIGHTS: Record<Data, number> = {
+const DATA_WEIGHTS: Record<Exclude<Data, ModelledData>, number> = {
   ...{ ledger: 30, register: 14, map: 8, set: 8, counter: 8, queue: 4, transactions: 7 },
   ...{ lock: 6, lease: 5, broadcast: 5, snapshots: 5 },
 };
+
+const MODELLED_DATA_WEIGHTS: Record<ModelledData, number> = { auction: 1, orders: 1, holds: 1 };
 
 const ONE_COPY = { single: 4, primary: 4, failover: 1 };
 const ANY_ARCHITECTURE = { ...ONE_COPY, shards: 2, replicas: 6, causal: 3 };
@@ -21,6 +33,10 @@ const ARCHITECTURES: Record<Data, Partial<Record<Architecture, number>>> = {
   counter: ANY_ARCHITECTURE,
   queue: { ...ONE_COPY, shards: 2 },
   transactions: ONE_COPY,
+  auction: { ...ONE_COPY, shards: 2, replicas: 6 },
+  orders: { ...ONE_COPY, shards: 2, replicas: 6 },
+  // One clock must decide when a hold expires.
+  holds: { single: 4, primary: 4, shards: 2 },
   lock: { peers: 1 },
   lease: { peers: 1 },
   broadcast: { peers: 1 },
@@ -39,7 +55,16 @@ const PREFIX_CHECKS = ['monotonic-writes', 'writes-follow-reads'];
 /** Returns the correct system of a seed. */
 export function chooseBlueprint(seed: number): Blueprint {
   const choices = createChoices(seed);
-  const data = choices.weighted('data', DATA_WEIGHTS);
+  return chooseSystem(choices, choices.weighted('data', DATA_WEIGHTS));
+}
+
+/** Returns a seed's correct system of the kind that a model checks. */
+export function chooseModelledBlueprint(seed: number): Blueprint {
+  const choices = createChoices(seed);
+  return chooseSystem(choices, choices.weighted('data', MODELLED_DATA_WEIGHTS));
+}
+
+function chooseSystem(choices: Choices, data: Data): Blueprint {
   const architecture = choices.weighted('architecture', ARCHITECTURES[data] as Record<Architecture, number>);
   const host = chooseHost(choices, architecture);
   const hasLag = architecture === 'replicas' || architecture === 'causal';
@@ -70,9 +95,22 @@ export function chooseBlueprint(seed: number): Blueprint {
     initDelayMs: delaysInit ? startMs : 0,
   };
   if (hasOperation(draft, 'begin')) draft.isolation = choices.oneOf('isolation', ['snapshot', 'optimistic', 'locking']);
+  if (isModelled(data)) draft.model = chooseModel(choices, draft);
+  // The clock of a process starts again after a crash.
+  if (data === 'holds' && host !== 'inside') delete draft.tolerates.crashes;
   // Two nodes on FIFO links never hold a message back, so no run could exercise the check of their broadcast.
   if (data === 'broadcast' && draft.nodeCounts?.every((count) => count < 3)) draft.tolerates.reordering = true;
   return chooseProtocolVariant(choices, { ...draft, ...chooseChecks(choices, draft) });
+}
+
+function chooseModel(choices: Choices, { data, hasKeys }: Blueprint): ModelBlueprint {
+  return {
+    // `step` is not given the time of a call.
+    form: data !== 'holds' && choices.chance('step', 0.4) ? 'step' : 'operations',
+    hasPartition: hasKeys && choices.chance('partition', 0.6),
+    hasDeadline: data === 'holds' && choices.chance('deadline', 0.6),
+    refusesWithError: choices.chance('refusal as error', 0.5),
+  };
 }
 
 function chooseHost(choices: Choices, architecture: Architecture): HostKind {
@@ -108,12 +146,13 @@ function chooseTolerances(choices: Choices, data: Data, host: HostKind): Bluepri
 
 function chooseChecks(choices: Choices, draft: Blueprint): Pick<Blueprint, 'checks' | 'consistency'> {
   if (draft.data === 'broadcast') return { checks: [choices.oneOf('checks', ['causal-order', 'causal-delivery'])] };
+  if (draft.model) return { checks: [], ...(draft.architecture === 'replicas' && { consistency: levelOf(draft) }) };
   const checks = choices.someOf('checks', listValidChecks(draft), 0.4);
   if (draft.data !== 'ledger' || choices.chance('no level', 0.6)) return { checks };
   return { checks: choices.chance('default checks', 0.4) ? [] : checks, consistency: levelOf(draft) };
 }
 
-/** The strongest consistency level of a ledger. */
+/** The strongest consistency level of a ledger or of a system with a model. */
 function levelOf({ architecture, session }: Blueprint): string {
   if (architecture === 'replicas') return session === undefined ? 'serializable' : 'sequential';
   if (architecture === 'causal') return session === undefined ? 'eventual' : 'read-your-writes';

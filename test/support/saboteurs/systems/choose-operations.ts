@@ -2,6 +2,7 @@ import {
   type Architecture,
   type Blueprint,
   type Fields,
+  isModelled,
   isRead,
   meaningOfKind,
   type OperationBlueprint,
@@ -40,6 +41,24 @@ const KINDS: Record<string, { names: string[]; fields: string[] }> = {
   snapshot: { names: ['audit', 'photo'], fields: [] },
   work: { names: ['compact', 'print'], fields: [] },
   say: { names: ['announce', 'shout'], fields: [] },
+  bid: { names: ['offer', 'raise'], fields: [] },
+  retract: { names: ['withdraw', 'pass'], fields: [] },
+  order: { names: ['create', 'buy'], fields: [] },
+  cancel: { names: ['delete', 'refund'], fields: [] },
+  hold: { names: ['reserve', 'acquire'], fields: [] },
+  free: { names: ['release', 'give_up'], fields: [] },
+  view: { names: ['read', 'status'], fields: [] },
+};
+
+const BIDDER = { oneOf: ['ann', 'bob', 'cy'] };
+const SEAT = { int: [1, 3] };
+
+/** Without a meaning, an operation has no default generators. */
+const MODELLED_ARGUMENTS: Record<string, Fields> = {
+  bid: { bidder: BIDDER, amount: { int: [1, 9] } },
+  retract: { bidder: BIDDER },
+  hold: { seat: SEAT },
+  free: { seat: SEAT },
 };
 
 const OWN_FIELDS: Record<string, string[]> = {
@@ -88,7 +107,7 @@ export function chooseOperations(
   const basic = chooseKinds(choices, data, architecture);
   const mayScan = (data === 'register' || data === 'map' || basic.includes('begin')) && architecture !== 'shards';
   const kinds = mayScan && choices.chance('scan', 0.3) ? [...basic, 'scan'] : basic;
-  const mayHaveKeys = ['register', 'set', 'counter', 'queue', 'lock'].includes(data);
+  const mayHaveKeys = ['register', 'set', 'counter', 'queue', 'lock'].includes(data) || isModelled(data);
   const hasKeys =
     data === 'map' ||
     kinds.includes('scan') ||
@@ -105,7 +124,13 @@ export function chooseOperations(
     ? kinds
     : choices.someOf('with key generator', kinds, 0.3);
 
+  const nameOf = (kind: string) =>
+    naming === 'default' ? meaningOfKind(kind) : choices.oneOf(`name of ${kind}`, KINDS[kind]!.names);
+
   function chooseArguments(kind: string): Fields {
+    const ofOrder = (field: string) => ({ [field]: { from: `${nameOf('order')}.${field}` } });
+    if (kind === 'cancel') return { ...(hasKeys && ofOrder('key')), ...ofOrder('id') };
+    if (isModelled(data)) return { ...(hasKeys && { key: keyGenerator }), ...MODELLED_ARGUMENTS[kind] };
     const { fields } = KINDS[kind]!;
     return {
       ...(hasKeys && takesKey(kind) && withKeyGenerator.includes(kind) && { key: keyGenerator }),
@@ -119,13 +144,13 @@ export function chooseOperations(
 
   function describe(kind: string): OperationBlueprint {
     const args = chooseArguments(kind);
-    if (naming === 'default') return { kind, name: meaningOfKind(kind), rename: {}, args };
-    const name = choices.oneOf(`name of ${kind}`, KINDS[kind]!.names);
+    const name = nameOf(kind);
+    if (naming === 'default') return { kind, name, rename: {}, args };
     const added = kind === 'add' ? [data === 'set' ? 'element' : 'delta'] : [];
     const fields = [
       ...KINDS[kind]!.fields,
       ...added,
-      ...(hasKeys && takesKey(kind) && kind !== 'work' ? ['key'] : []),
+      ...(hasKeys && takesKey(kind) && kind !== 'work' && !isModelled(data) ? ['key'] : []),
     ].filter((field) => args[field] !== null && !(data === 'snapshots' && field === 'account'));
     const hasWords = fields.includes('result') && choices.chance('own words', 0.6);
     // Without words of its own, a commit refuses with an error.
@@ -177,6 +202,12 @@ function chooseKinds(choices: Choices, data: Data, architecture: Architecture): 
       return choices.chance('interactive', 0.6)
         ? ['begin', 'getInTxn', 'putInTxn', 'commit', ...optional('abort')]
         : ['txn'];
+    case 'auction':
+      return ['bid', 'retract', 'view'];
+    case 'orders':
+      return ['order', 'cancel', 'view'];
+    case 'holds':
+      return ['hold', 'free', 'view'];
     case 'lock':
     case 'lease':
       return ['work'];

@@ -6,9 +6,19 @@
 import { type Blueprint, hasOperation, isExclusiveLock, isService, type SabotageName } from './blueprint.js';
 import { createChoices } from './choices.js';
 
-/** Whether the file lists one of these checks. A ledger without any has the first. */
-const lists = ({ checks }: Blueprint, ...wanted: string[]) =>
-  wanted.some((check) => (checks.length === 0 ? check === 'money-conservation' : checks.includes(check)));
+/** Whether the file lists one of these checks, or lists none and gets one of them by default. */
+const lists = (system: Blueprint, ...wanted: string[]) =>
+  (system.checks.length > 0 ? system.checks : listDefaultChecks(system)).some((check) => wanted.includes(check));
+
+function listDefaultChecks({ model, consistency, has }: Blueprint): string[] {
+  if (model === undefined) return ['money-conservation'];
+  if (consistency === undefined) return ['linearizability'];
+  return [
+    'serializability',
+    ...(consistency === 'sequential' ? ['read-your-writes'] : []),
+    ...(has.finalRead ? ['replica-agreement'] : []),
+  ];
+}
 
 const isOneOf = ({ architecture }: Blueprint, ...architectures: Blueprint['architecture'][]) =>
   architectures.includes(architecture);
@@ -17,7 +27,7 @@ const isOneOf = ({ architecture }: Blueprint, ...architectures: Blueprint['archi
 const countsUpdates = (system: Blueprint) =>
   !isOneOf(system, 'peers') &&
   (lists(system, 'money-conservation', 'linearizability', 'set', 'counter') ||
-    (system.data === 'ledger' && lists(system, 'serializability')));
+    ((system.data === 'ledger' || system.model !== undefined) && lists(system, 'serializability')));
 
 const findsLoss = (system: Blueprint) =>
   countsUpdates(system) ||
@@ -41,6 +51,7 @@ const SABOTAGES: Record<SabotageName, (system: Blueprint) => boolean> = {
   'applies an update twice': (system) =>
     hasSums(system) ||
     (countsUpdates(system) && hasOperation(system, 'append', 'enqueue')) ||
+    system.model !== undefined ||
     system.data === 'snapshots',
   'books a retry again': (system) =>
     hasSums(system) && system.operations[0]!.args.tx !== null && system.data === 'ledger',
@@ -68,7 +79,8 @@ const SABOTAGES: Record<SabotageName, (system: Blueprint) => boolean> = {
   'records after a later transfer': (system) => checksSnapshots(system, 'counters'),
   'misfiles a transfer in flight': (system) =>
     checksSnapshots(system, 'colors', 'collector') && !system.nodeCounts?.includes(2),
-  'loses an update to a race': (system) => system.data === 'transactions' && lists(system, 'serializability'),
+  'loses an update to a race': (system) =>
+    system.model !== undefined || (system.data === 'transactions' && lists(system, 'serializability')),
   'allows write skew': (system) => hasOperation(system, 'begin') && lists(system, 'serializability'),
   // An optimistic store finds that out at the commit, unless the transaction only reads.
   'reads past its snapshot': checksIsolation,
@@ -76,6 +88,12 @@ const SABOTAGES: Record<SabotageName, (system: Blueprint) => boolean> = {
   'keeps the writes of an abort': (system) => checksIsolation(system) && hasOperation(system, 'abort'),
   'tears a scan': (system) =>
     hasOperation(system, 'scan') && !hasOperation(system, 'begin') && lists(system, 'snapshot-consistency'),
+  'accepts a tie': (system) => system.data === 'auction',
+  'reuses an ID': (system) => system.data === 'orders',
+  'cancels an order twice': (system) => system.data === 'orders',
+  'expires holds early': (system) => system.data === 'holds',
+  // Without a deadline, that only leaves the suite undecided.
+  'never expires a hold': (system) => system.model?.hasDeadline === true,
 };
 
 function listSabotages(system: Blueprint): SabotageName[] {

@@ -20,15 +20,18 @@ export function formatSystemFiles(system: Blueprint): Record<string, string> {
   const document = describeSystem(system);
   const blueprint = `const blueprint = ${JSON.stringify(system, null, 2)};\n`;
   const importProgram = `import { createProgram } from ${urlOf('test/support/saboteurs/systems/node/program.ts')};\n`;
+  const importModel = `import { createModel } from ${urlOf('test/support/saboteurs/systems/models.ts')};\n`;
+  const model = system.model && { 'model.mjs': `${importModel}${blueprint}export default createModel(blueprint);\n` };
   if (system.host === 'inside') {
     const exported = `export default { ...${JSON.stringify(document, null, 2)}, program: createProgram(blueprint) };\n`;
-    return { 'system.mjs': importProgram + blueprint + exported };
+    return { 'system.mjs': importProgram + blueprint + exported, ...model };
   }
   const host = system.host === 'nats' ? 'src/api/node.ts' : `test/support/saboteurs/systems/node/${system.host}.ts`;
   const serve = `serve(createProgram(blueprint)${system.host === 'nats' ? '' : ', blueprint'});\n`;
   return {
     'system.yaml': dump(document),
     'node.mjs': `import { serve } from ${urlOf(host)};\n${importProgram}${blueprint}${serve}`,
+    ...model,
   };
 }
 
@@ -47,6 +50,7 @@ function describeSystem(system: Blueprint): Fields {
     ...(consistency && { config: { consistency } }),
     ...(system.accounts && { accounts: system.accounts }),
     ...(session && { session }),
+    ...(system.model && { model: './model.mjs' }),
     operations: Object.fromEntries(operations.map((one) => [one.name, describeOperation(system, one)])),
     ...(read && namesFinalRead && { finalRead: read.name }),
     ...(Object.keys(system.tolerates).length > 0 && { tolerates: system.tolerates }),
@@ -65,7 +69,8 @@ function describeHost({ host }: Blueprint): Fields {
     : { members: { command, ready: 'ready', groups: { broker: { use: 'nats' } } } };
 }
 
-function describeOperation({ host, has, data, names, sharedField }: Blueprint, operation: OperationBlueprint): Fields {
+function describeOperation(system: Blueprint, operation: OperationBlueprint): Fields {
+  const { host, has, data, names, sharedField, model } = system;
   const { kind, name, request, replyType, rename, args, words } = operation;
   if (kind === 'work') {
     const key = args.key === undefined ? {} : toNestedGenerator(names.lock!, args.key);
@@ -77,12 +82,14 @@ function describeOperation({ host, has, data, names, sharedField }: Blueprint, o
   return {
     ...(host === 'http-service' && { http: `POST /${name}` }),
     ...(host === 'nats-service' && { nats: `generated.${name}` }),
-    ...(kind !== 'say' && { means: meaningOfKind(kind) }),
+    ...(kind !== 'say' && !model && { means: meaningOfKind(kind) }),
+    ...(kind === 'view' && { readOnly: true }),
     ...(request && !isService(host) && { request, replyType }),
     ...(Object.keys(args).length > 0 && { args }),
     ...(Object.keys(rename).length > 0 && { rename }),
     ...(words && { results: { [words.applied]: 'applied', [words.refused]: 'refused' } }),
     ...(mapsMissingKey && { errors: { [isService(host) ? 404 : 20]: { value: null } } }),
+    ...(model?.refusesWithError && !isRead(kind) && { errors: { [isService(host) ? 412 : 22]: { ok: false } } }),
   };
 }
 

@@ -39,8 +39,9 @@ export function writeSystem(system: Blueprint, folder: string): string {
 }
 
 export function summarizeBlueprint(system: Blueprint): string {
-  const { data, architecture, host, checks, timerMs, warmUpMs, initDelayMs, sabotage } = system;
-  const settings = `timers ${timerMs} ms, start ${warmUpMs + initDelayMs} ms, checks [${checks.join(', ')}]`;
+  const { data, architecture, host, checks, timerMs, warmUpMs, initDelayMs, sabotage, model } = system;
+  const checked = model ? `${system.consistency ?? 'linearizable'} by ${model.form}` : `checks [${checks.join(', ')}]`;
+  const settings = `timers ${timerMs} ms, start ${warmUpMs + initDelayMs} ms, ${checked}`;
   const variant = [system.algorithm, system.permits && `${system.permits} permits`, system.sharedField && 'shared'];
   return `${[data, ...variant].filter(Boolean).join(', ')}, ${architecture}, ${host}, ${settings}${sabotage === undefined ? '' : `, which ${sabotage}`}`;
 }

@@ -19,6 +19,7 @@ const ARGUMENTS: Record<string, string[]> = {
   ...{ write: ['value'], put: ['value'], append: ['value'], enqueue: ['value'], cas: ['from', 'to'] },
   ...{ txn: ['ops'], snapshot: ['snapshot'] },
   ...{ getInTxn: ['txn'], putInTxn: ['txn', 'value'], commit: ['txn'], abort: ['txn'] },
+  ...{ bid: ['bidder', 'amount'], retract: ['bidder'], cancel: ['id'], hold: ['seat'], free: ['seat'] },
 };
 
 /** Returns the arguments that the system's file gives an operation. One that the request lacks is undefined. */

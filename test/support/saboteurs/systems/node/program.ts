@@ -77,6 +77,9 @@ function areValid(system: Blueprint, args: Fields, balances: Record<string, numb
     account: isAccount,
     amount: (amount) => isNumber(amount) && amount > 0,
     delta: isNumber,
+    seat: isNumber,
+    bidder: (bidder) => typeof bidder === 'string',
+    id: (id) => typeof id === 'string',
     isShared: (isShared) => typeof isShared === 'boolean',
     legs: (legs) =>
       Array.isArray(legs) &&

@@ -57,7 +57,7 @@ export const startReplica: StartService = (node, system, balances) => {
   }
 
   function executeHere(command: Command, respond: (outcome: Outcome) => void): void {
-    const outcome = log.execute(command);
+    const outcome = log.execute(system.data === 'holds' ? { ...command, nowMs: node.now() / 1e6 } : command);
     const token = { ...command.token };
     for (const [origin, count] of Object.entries(log.clock)) token[origin] = Math.max(token[origin] ?? 0, count);
     const reply = () => log.whenDurable(() => respond({ ...outcome, token }));

@@ -11,6 +11,8 @@ export interface Command {
   kind: string;
   args: Fields;
   token?: Clock | undefined;
+  /** For holds: the time at which its owner executes it. */
+  nowMs?: number;
 }
 
 /** The fields of a reply, in the checks' names, or the code of an error. */

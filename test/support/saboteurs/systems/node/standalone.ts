@@ -47,7 +47,7 @@ export function startStandalone(program: Program, { id, peers, config, folder, w
 }
 
 /** The HTTP status for each error code of a node. */
-const STATUSES: Record<number, number> = { 10: 404, 11: 503, 12: 400, 20: 404, 30: 409 };
+const STATUSES: Record<number, number> = { 10: 404, 11: 503, 12: 400, 20: 404, 22: 412, 30: 409 };
 
 /** Starts a node as an ordinary service. Returns the function that answers a request for an operation. */
 export function startAsService(program: Program, system: Blueprint, folder: string) {

@@ -1,5 +1,6 @@
 import { ERROR_CODES } from '../../../../../src/history/error-codes.js';
 import { type Blueprint, type Fields, isRead } from '../blueprint.js';
+import { executeOnModelledData } from './modelled-data.js';
 import type { Command, Outcome } from './service.js';
 import { createTransactionalStore } from './transactions.js';
 
@@ -68,7 +69,7 @@ function createData(system: Blueprint, balances: Record<string, number>) {
     const outcome =
       system.data === 'ledger'
         ? executeOnLedger(system, command, get, changes, Object.keys(balances))
-        : executeOnStore(system, command, get, changes);
+        : (system.model ? executeOnModelledData : executeOnStore)(system, command, get, changes);
     if (!isKept) return outcome;
     if (system.sabotage === 'loses an update to a race') earlier = new Map(values);
     const isOverwrite = ['write', 'put', 'delete'].includes(command.kind) && stamp !== undefined;
