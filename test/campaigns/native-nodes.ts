@@ -14,7 +14,7 @@ const sources = new Map<string, Promise<ScenarioSource>>();
 export const nativeNodesCampaign: Campaign = {
   description: 'threaded nodes pass generated scenarios under the native link, and their runs repeat exactly',
   seeds: 200,
-  shortCase: { name: 'C++', seeds: 1 },
+  shortCase: { name: 'Ruby', seeds: 1 },
   cases: () => Object.keys(NATIVE_COUNTERS),
   runSeed: (name) => async (seed) => {
     const { system, build } = NATIVE_COUNTERS[name];
