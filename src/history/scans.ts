@@ -1,3 +1,4 @@
+import { canonicalJson } from './json/exact-json.js';
 import { isFieldMap, readFieldPath } from './rename.js';
 
 type Fields = Record<string, unknown>;
@@ -23,9 +24,20 @@ export function readScannedValues(
   return keys.map((key) => [key, readFieldPath(values, [String(key)]) ?? null]);
 }
 
-/** Many stores list their contents as `[{key, value}]`. */
+/** Returns two entries of a list `[{key, value}]` that give one key different values. */
+export function findConflictingEntries(entries: readonly Fields[]): [Fields, Fields] | undefined {
+  const firstByKey = new Map<string, Fields>();
+  for (const entry of entries) {
+    const first = firstByKey.getOrInsert(canonicalJson(entry.key), entry);
+    if (first !== entry && canonicalJson(first.value) !== canonicalJson(entry.value)) return [first, entry];
+  }
+  return undefined;
+}
+
+/** Many stores list their contents as `[{key, value}]`. A list that no map can represent stays a list, which no check accepts. */
 export function withValueTable(fields: Fields): Fields {
   const { values } = fields;
   if (!Array.isArray(values) || !values.every((entry) => entry?.key !== undefined && 'value' in entry)) return fields;
+  if (findConflictingEntries(values) !== undefined) return fields;
   return { ...fields, values: Object.fromEntries(values.map(({ key, value }) => [key, value])) };
 }

@@ -8,6 +8,7 @@ import { createJsonCursor, JSON_VALUE, readJsonScalar } from '../../../src/histo
 import { createTokenTable, type TokenTable, type ValueToken } from '../../../src/history/transactions/tokens.js';
 import { errorRepliesOf } from '../calls/operation-effects.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../calls/operations.js';
+import { describeUnreadScan } from '../calls/unread-scans.js';
 import { tokenOfJson } from '../workloads/recorded.js';
 import { ACCESS, createStoreDraft, type StoreDraft, type StoreLog } from './log.js';
 
@@ -100,7 +101,7 @@ export function readRecordedStore(
     } else if (isScan) {
       if (!hasResults) return undefined;
       const values = readScannedValues(reply, scannedKeys);
-      if (values === undefined) return lacks('result', 'values');
+      if (values === undefined) return describeUnreadScan(history, invoke[operation], reply.values);
       begin();
       for (const [key, value] of values) writer.access(ACCESS.read, key, value);
     } else if (isRead(name) && hasFailed && !isHarness(operation) && mayMeanAbsent(history, operation)) {

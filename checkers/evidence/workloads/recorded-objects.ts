@@ -6,6 +6,7 @@ import { listScannedKeys, readScannedValues } from '../../../src/history/scans.j
 import { createTokenTable } from '../../../src/history/transactions/tokens.js';
 import { DECLINED, operationEffectsOf } from '../calls/operation-effects.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../calls/operations.js';
+import { describeUnreadScan } from '../calls/unread-scans.js';
 import { tokenOfJson } from './recorded.js';
 
 /** The operations of each kind of object in a recorded run, by name. */
@@ -57,8 +58,7 @@ export function readRecordedObjects(history: History, kind: ObjectKind): ObjectL
     });
     if (name === 'scan' && hasScans && ending[index] === ENDED_OK && reply.ok !== false) {
       const values = readScannedValues(reply, scannedKeys);
-      if (values === undefined)
-        return reject('returned no map "values"; name your field, as in "rename: {values: FIELD}"');
+      if (values === undefined) return reject(describeUnreadScan(history, invoke[index], reply.values));
       for (const [key, value] of values.map((entry) => entry.map((one) => tokenOfJson(tokens, one))))
         draft.add(key, OBJECT_OP.read, value, tokenOfJson(tokens, null), invoke[index], end[index]);
     }

@@ -111,6 +111,16 @@ function checkWithKnownFields(
   return withWarnings(withNotes(findings, notes), header.custom?.checkers.length ? [] : unread.warnings);
 }
 
+const STEP_FIELDS = new Map([...STORE_OPERATION_FIELDS, ['scan', { returns: ['values'] }]]);
+
+/** A folded transaction hides the arguments of its steps, so their names are compared in `view`, which has each step. */
+export function withSuspectRenames(checker: Checker, view: History, findings: Findings): Findings {
+  if (findings.violations.length === 0) return findings;
+  const calls = readMappedCalls(view, STEP_FIELDS, Number.POSITIVE_INFINITY).filter(({ fields }) => fields);
+  const problem = findSuspectRename(calls);
+  return problem === undefined ? withNotes(findings, describeSuspectRenames(calls)) : blameSystemFile(checker, problem);
+}
+
 /** Without a violation, a sample shows which fields the operations have. */
 const SAMPLED_OPERATIONS = 1000;
 const MAX_RECHECKS = 16;

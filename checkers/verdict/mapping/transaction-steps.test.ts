@@ -94,6 +94,17 @@ test.each([
   expect(check('snapshot-consistency', `${SEED}; ${steps}`)).toBe(snapshots);
 });
 
+test('two names for the key of the steps put a violation in doubt', () => {
+  const { spec } = historyOfSteps(SEED).header;
+  const store = { means: 'put', rename: { txn: 'id', value: 'text', key: 'slots' } };
+  const header = { spec: { ...spec, meanings: { operations: { ...spec.meanings!.operations, store } } } };
+  const checkRead = (value: unknown) =>
+    runChecker(CHECKERS.serializability, historyOfSteps(`c1 begin; c1 put x 1; c1 get x ${value}; c1 commit`, header));
+  const doubt = expect.stringContaining('the "key" of "store" as "slots", but "fetch" sends it as "key"');
+  expect(checkRead(null)).toMatchObject({ verdict: 'unknown', why: doubt });
+  expect(checkRead(2).violations[0].summary).toEqual(doubt);
+});
+
 test('a violation cites every step of its transactions', () => {
   const history = historyOfSteps('c1 begin; c1 put x 1; c2 begin; c2 get x 1; c2 commit; c1 abort');
   expect(runChecker(CHECKERS.serializability, history).violations[0].events).toEqual([0, 1, 3, 5, 7, 9, 11]);

@@ -18,6 +18,8 @@ import {
 import { isUpdateIn } from '../../../src/history/updates.js';
 import type { Checker, Findings } from '../../base/checker.js';
 import { blameSystemFile } from '../../base/findings.js';
+import { describeMisplacedValues, describeUnreadScan } from '../../evidence/calls/unread-scans.js';
+import { withSuspectRenames } from './mapping.js';
 
 /**
  * Runs a check that sees the steps of each transaction as one operation. It is undecided if a step cannot be read, because that
@@ -32,15 +34,22 @@ export function checkWithTransactionSteps(
   if (!readsFoldedSteps(checker, options, history)) return check();
   const view = inCheckWordsByStep(history);
   const transactions = recordedTransactionsOf(view);
+  function blameStep({ invoke }: RecordedStep, problem: string): Findings {
+    const name = ownNameAt(view, invoke);
+    const place = view.header.spec.definedAt?.[`operations.${name}`] ?? view.header.spec.name;
+    return blameSystemFile(checker, `${place}: "${name}" (event ${invoke}) ${problem}`);
+  }
   for (const transaction of transactions)
     for (const step of transaction.steps) {
       const problem = describeUnreadStep(view, step, transaction);
-      if (problem === undefined) continue;
-      const name = ownNameAt(view, step.invoke);
-      const place = view.header.spec.definedAt?.[`operations.${name}`] ?? view.header.spec.name;
-      return blameSystemFile(checker, `${place}: "${name}" (event ${step.invoke}) ${problem}`);
+      if (problem !== undefined) return blameStep(step, problem);
     }
-  return citeAllSteps(check(), transactions);
+  const scans = transactions.flatMap(({ steps }) => steps).filter(({ meaning }) => meaning === 'scan');
+  for (const [first] of Map.groupBy(scans, ({ invoke }) => ownNameAt(view, invoke)).values()) {
+    const problem = describeMisplacedValues(view, first.invoke);
+    if (problem !== undefined) return blameStep(first, problem);
+  }
+  return withSuspectRenames(checker, view, citeAllSteps(check(), transactions));
 }
 
 export function readsFoldedSteps(
@@ -75,14 +84,14 @@ function describeUnreadStep(view: History, step: RecordedStep, transaction: Reco
   if (isWrite && transaction.outcome !== 'fail' && commit !== undefined && invoke > commit.invoke)
     return 'was not refused, although it came after the commit of its transaction. Send it before the commit';
   if (outcome !== 'ok') return undefined;
-  const lacks = (field: string, what = '') => {
+  const lacks = (field: string) => {
     const [other = 'FIELD'] = Object.keys(result).filter(
       (name) => name !== 'ok' && name !== 'result' && name !== field,
     );
-    return `returned no ${what}"${ownFieldAt(view, invoke, field)}". Map the right field, as in "rename: {${field}: ${other}}"`;
+    return `returned no "${ownFieldAt(view, invoke, field)}". Map the right field, as in "rename: {${field}: ${other}}"`;
   };
   if (meaning === 'begin' && (result.txn ?? null) === null) return lacks('txn');
-  if (meaning === 'scan' && !isFieldMap(result.values)) return lacks('values', 'map ');
+  if (meaning === 'scan' && !isFieldMap(result.values)) return describeUnreadScan(view, invoke, result.values);
   return READ_MEANINGS.includes(meaning) && !('value' in result)
     ? `${lacks('value')}, and return null if there is none`
     : undefined;
