@@ -22,9 +22,11 @@ import { isBuiltInProgram } from '../banks/registry.js';
 import { harnessOf } from '../history/event.js';
 import type { History } from '../history/history.js';
 import { declaresMeaning, ownNameFor } from '../history/meaning.js';
+import { inCheckWordsByStep } from '../history/meaning-view.js';
 import type { UnresolvedEvent } from '../history/references.js';
 import { findReshardings } from '../history/reshardings.js';
 import { traitsOf } from '../history/traits.js';
+import { recordedTransactionsOf } from '../history/transaction-steps.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { listPlannedRows, SECTIONS } from '../scenario/section.js';
 import { pluralize } from '../support/text/pluralize.js';
@@ -123,7 +125,7 @@ function noteUnmoved(scenario: Scenario, history: History): Obligation[] {
   return [unmoved === 0 ? obligation.met() : obligation.note(why)];
 }
 
-function noteUndrawn({ workload, definition }: Scenario, history: History): Obligation[] {
+export function noteUndrawn({ workload, definition }: Scenario, history: History): Obligation[] {
   // Only a mix that the user wrote counts, in the scenario or as the weights of a system file.
   const { reads, mix = (reads ?? definition.file) === undefined ? {} : workload?.mix } = Object(
     scenarioFieldsOf(history).workload,
@@ -132,11 +134,21 @@ function noteUndrawn({ workload, definition }: Scenario, history: History): Obli
   const names = Object.keys(mix ?? {}).filter((name) => mix[name] > 0);
   const undrawn = new Set<unknown>(names);
   for (let i = 0; i < count && undrawn.size > 0; i++) if (!isHarness(i)) undrawn.delete(args(i).do);
-  return names.map((name) => {
+  // The steps of a transaction are sent only once it has an ID, whatever their weights.
+  const isBlocked = undrawn.size > 0 && hasOnlyBeginsWithoutId(history);
+  const reported = isBlocked ? names.filter((name) => !undrawn.has(name)) : names;
+  return reported.map((name) => {
     const obligation = obligate('workload', `"${name}" is sent`, 'workload.mix', false);
     const why = `"${name}" was never sent. Raise its weight or the number of operations`;
     return undrawn.has(name) ? obligation.note(why, { cause: 'chance' }) : obligation.met();
   });
+}
+
+function hasOnlyBeginsWithoutId(history: History): boolean {
+  if (!declaresMeaning(history.header.spec, 'begin')) return false;
+  const firstSteps = recordedTransactionsOf(inCheckWordsByStep(history)).map(({ steps }) => steps[0]);
+  const begins = firstSteps.filter(({ meaning }) => meaning === 'begin');
+  return begins.length > 0 && begins.every(({ result }) => (result.txn ?? null) === null);
 }
 
 function noteUnusedShare({ workload }: Scenario, history: History): Obligation[] {
