@@ -53,10 +53,9 @@ const METHODS: readonly Method[] = [
   },
 ];
 
-/** Checks that every snapshot shows a state in which the whole system could have been. */
 export const snapshotConsistency: Checker = {
   name: 'snapshot-consistency',
-  says: 'every snapshot is a consistent cut with correct states, exactly the messages in flight, and all the money',
+  says: 'every snapshot shows a state in which the whole system could have been',
   rules: {
     ...safetyRules({
       cut: "a receiver's recorded state contains no transfer that was sent after the sender recorded",

@@ -97,7 +97,7 @@ export function checkShownTotals(history: History, snapshots: readonly ShownSnap
     else if (unfinished !== undefined) findings.unjudged('total', 'ambiguous', unfinished);
     else {
       checked++;
-      const assumption = isReturned || isBelow(initial, total) ? '' : formatEmptyChannels(history);
+      const assumption = isReturned || isBelow(initial, total) ? '' : formatEmptyChannels(history, channels);
       findings.violation(
         'total',
         `the states and channels of ${title} add up to ${total}. Expected the initial total, ${initial}.${assumption}`,
@@ -122,8 +122,11 @@ export function checkShownTotals(history: History, snapshots: readonly ShownSnap
   return findings.done({ snapshots: checked, records: sum(snapshots.map(({ states }) => states.length)), crossed });
 }
 
-function formatEmptyChannels({ header }: History): string {
+function formatEmptyChannels({ header }: History, channels: readonly ShownPart[]): string {
   const { channel } = header.spec.snapshots!;
+  const shown = new Set(channels.map(({ place }) => place));
+  const showsAll = header.nodes.every((from) => header.nodes.every((to) => from === to || shown.has(`${from} ${to}`)));
+  if (showsAll) return '';
   return channel === undefined
     ? ' The system file has no snapshots.channel, so the channels must be empty when the nodes record their states.'
     : ` This assumes that a channel without a "${channel}" event was recorded as empty.`;

@@ -6,7 +6,7 @@ import { adaptCustomChecker, type CustomChecker, convertRules } from '../../../c
 import { SECTION_READERS } from '../../../checkers/verdict/mapping/mapping.js';
 import { isModelCheck } from '../../../checkers/verdict/model-checkers.js';
 import type { PromiseSpec, SystemSpec } from '../../history/header.js';
-import { isSessionCheck } from '../../history/meaning.js';
+import { declaresMeaning, isSessionCheck } from '../../history/meaning.js';
 import { findIntendedField, MEMBER_MESSAGE_KINDS } from '../../history/member-messages.js';
 import { traitsOf } from '../../history/traits.js';
 import type { System } from '../../system/system.js';
@@ -177,6 +177,8 @@ function describeEvidence({ name, needs, evidence }: ListedChecker, spec: System
     return 'the run has operations whose results depend on the state of the model';
   if (readsOnlyOperations(name, spec))
     return 'the run has the operations and fields that this check expects (see docs/own-system.md)';
+  if (name === 'snapshot-consistency' && (declaresMeaning(spec, 'scan') || declaresMeaning(spec, 'begin')))
+    return 'a scan, or a transaction with several reads, returns a written value';
   if (evidence !== undefined) return evidence;
   if (!Object.hasOwn(CHECKERS, name)) return `the checker finds ${Object.values(needs).join(' and ')} in the history`;
   return 'nodes report their local events and what they have received (see docs/own-system.md)';

@@ -40,6 +40,12 @@ test.each([
   expect(() => load(operations, rest)).toThrow(message);
 });
 
+test('the snapshots of a store are described without money, messages or local events', () => {
+  const system = JSON.stringify(load('put: {}, scan: {}', 'checks: [snapshot-consistency]'));
+  expect(system).toContain('every snapshot shows a state in which the whole system could have been');
+  expect(system).toContain('a scan, or a transaction with several reads, returns a written value');
+});
+
 test('reads and writes carry txn unless the file leaves it out, and a scan only if the file names it', () => {
   const { operations } = load(
     `${STORE}, peek: {means: get, args: {txn: null}}, scan: {}, all: {means: scan, rename: {txn: id}}`,
