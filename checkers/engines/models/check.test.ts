@@ -232,6 +232,7 @@ describe('holds that expire', () => {
     ['too early', peekAt(50, 0), 'fail', undefined],
     ['in time', peekAt(200, 0), 'pass', true],
     ['not yet', peekAt(200, 1), 'pass', false],
+    ['only after the deadline', peekAt(2000, 0), 'pass', true],
     ['never', peekAt(2000, 1), 'fail', undefined],
     ['thirty at once', peekAt(200, 0, 30), 'pass', true],
   ])('%s', (_, calls, verdict, usedAnytime) => {

@@ -1,3 +1,4 @@
+import type { Call } from '../../../src/history/call-log.js';
 import { truncateText } from '../../../src/support/text/format-text.js';
 import type { Findings } from '../../base/checker.js';
 import type { Explanation } from '../../base/findings.js';
@@ -16,7 +17,8 @@ import {
   stepOfModelCall,
 } from './explain-model.js';
 import type { NumberedModel } from './guard-model.js';
-import { formatModelValue } from './model-caller.js';
+import { searchLevel } from './level-search.js';
+import { formatModelValue, probeModel } from './model-caller.js';
 import { dependsOnModelState, watchRejections } from './model-observations.js';
 
 /** Checks that a history is linearizable, each key by itself. */
@@ -46,7 +48,7 @@ export function linearizeWithModel(problem: ModelProblem): Findings {
     checkPartitions(partitions, findings, isLast ? timeLimit : undefined, steps);
     const found = findings.done(counts);
     if (found.unjudged!.length > 0) return isLast ? found : search(variant + 1);
-    return found.violations.length > 0 ? found : problem.noteAnytime(found, usedAnytime);
+    return found.violations.length > 0 ? found : problem.noteAnytime(found, usedAnytime || showsDeadline(problem));
   }
 
   const found = search(0);
@@ -54,6 +56,16 @@ export function linearizeWithModel(problem: ModelProblem): Findings {
   problem.allowWork(Infinity);
   const hasObservation = watcher?.hasRejected() ?? tasks.some((task) => dependsOnModelState(problem, task));
   return requireObservation(found, hasObservation, "operation whose result depends on the model's state");
+}
+
+/** An operation of the model may itself end what is overdue. The history shows that if it has no order once the clock stands still. */
+function showsDeadline(problem: ModelProblem): boolean {
+  const { guarded, calls, tasks } = problem;
+  if (guarded.variants.length === 1 || !guarded.readsTimes) return false;
+  const atStart = (call: Call) => guarded.operationOf({ ...call, invoke: 0, end: Math.min(call.end, 0) });
+  const timeless = withoutLostReads(problem, tasks).map((task) => ({ ...task, op: atStart(calls[task.operation]) }));
+  const withoutMoves = { ...problem, guarded: { ...guarded, variants: [guarded.plain] } };
+  return probeModel(() => searchLevel(withoutMoves, timeless, 0.2))?.is === 'refuted';
 }
 
 const MAX_KEY_LENGTH = 100;

@@ -16,7 +16,7 @@ export function hasFields(value: unknown): value is Fields {
 }
 
 /**
- * Whether a reply has what the model returns. Its other fields do not count, but those within a field do. Otherwise a model that
+ * Whether a reply has what the model returns. The reply may have further fields, but each value is compared whole. Otherwise a model that
  * returns `{owners: {}}` would accept any owners.
  */
 export function matchesReply(expected: unknown, actual: unknown): boolean {

@@ -15,7 +15,9 @@ export const lastErrorsOf = oncePerHistory((history: History): ReadonlyMap<numbe
   for (const [i, first] of invoke.entries()) {
     const rows = (ending[i] !== ENDED_OK && byClient.get(nodeAt(history, first))) || [];
     const last = rows[firstAbove(rows, end[i]) - 1];
-    if (last > first) errors.set(i, history.body(last));
+    // A late error may answer an earlier operation, which has timed out.
+    const isStale = history.ref[last] >= 0 && history.ref[last] < first;
+    if (last > first && !isStale) errors.set(i, history.body(last));
   }
   return errors;
 });

@@ -61,7 +61,7 @@ test('a stored history needs the file of its model', async () => {
   const history = join(runs, readdirSync(runs).find((name) => name.startsWith('three'))!, 'history.jsonl');
   expect(await runCli(['check', history])).toMatchObject({ code: 3, out: expect.stringContaining('--system') });
   expect((await runCli(['check', history, '--system', SYSTEM])).code).toBe(1);
-  expect((await runCli(['check', history, '--model', join(SYSTEM, '../model.ts')])).code).toBe(1);
+  expect((await runCli(['check', history, '--model', join(SYSTEM, '../model.mjs')])).code).toBe(1);
 });
 
 test('the search finds a race in its tiny runs', async () => {

@@ -9,8 +9,8 @@ import { splitMix } from '../../../system/clients/mix.js';
 import { toDuration } from './draws.js';
 import { listServingNodes } from './fault-entries.js';
 import { drawRunBasis, type GeneratedScenario, generateIncident, type RunBasis } from './generate.js';
+import type { FaultContext } from './ingredient.js';
 import { restrictSerialOperations, thinkTimeFor } from './load.js';
-import type { SystemProfile } from './profile.js';
 
 /** Storms reach the minimum anyway. */
 const OPERATIONS = { min: 100, max: 1500 };
@@ -48,7 +48,7 @@ export function generateBacklog(drawn: RunBasis, wantsFocus: boolean): Generated
   // A node may begin to buffer only after a timeout that no pilot has seen.
   const scale = failsOver ? profile.scaleMs : Math.max(profile.scaleMs, 1000);
   const shortest = scale * (isFocused || failsOver ? 5 : 10);
-  const size = fitBacklog(profile, senders, shortest, failsOver ? STEP_BUDGET / 2 : STEP_BUDGET);
+  const size = fitBacklog(context, senders, shortest, failsOver ? STEP_BUDGET / 2 : STEP_BUDGET);
   if (size === undefined) return undefined;
 
   const { operations, length } = size;
@@ -75,9 +75,14 @@ export function generateBacklog(drawn: RunBasis, wantsFocus: boolean): Generated
 }
 
 /** Returns the largest number of operations within a budget of steps, and how many ms they take. */
-function fitBacklog(profile: SystemProfile, senders: number, shortestMs: number, budget: number) {
+function fitBacklog(
+  { profile, maxOperations = Infinity }: FaultContext,
+  senders: number,
+  shortestMs: number,
+  budget: number,
+) {
   const { steps, ms } = profile.operationCost!;
-  for (let operations = OPERATIONS.max; operations >= OPERATIONS.min; operations -= 50) {
+  for (let operations = Math.min(OPERATIONS.max, maxOperations); operations >= OPERATIONS.min; operations -= 50) {
     const length = Math.max(shortestMs, (2 * ms * operations) / senders);
     const operationSeconds = (operations * length) / 1000;
     // A run that fails, or that has its own checker, waits for all of its patience.

@@ -49,10 +49,16 @@ export function drawRunBasis(space: ScenarioSpace, seed: number) {
   const context: FaultContext = {
     ...describeParticipants(space, setup, workload.clients),
     ...{ draw, scale, hop: meanDelay + HANDLING_MS, profile, sparseness: 1 },
+    maxOperations: pilot.definition.model && limitLoadForModel(seed),
     ...{ earliest: 0, start: profile.startupMs, end: profile.startupMs + length },
   };
   const isLeaderCluster = 'lead' in profile.events && pilot.nodes.length > 2;
   return { ...space, seed, setup, workload, meanDelay, length, context, isLeaderCluster };
+}
+
+/** A search against a model can seldom refute a long history, so the longest runs are left to a long search. */
+function limitLoadForModel(seed: number): number {
+  return Math.max(150, 3 * seed);
 }
 
 /** A request may need ten hops, and behind a queue each takes five times the mean. Those then use a tenth of the patience. */

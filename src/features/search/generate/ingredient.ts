@@ -50,6 +50,8 @@ export interface FaultContext extends FaultPermissions {
   /** The signs of a new leader: an event that it reports, or else a message that it may receive last. */
   elections: readonly { event?: string; message?: string }[];
   profile: SystemProfile;
+  /** The limit for a heavy load or a backlog, if it has one besides its cost. */
+  maxOperations?: number | undefined;
 }
 
 /** One way to disturb a system. A storm combines a few of them. */

@@ -34,8 +34,8 @@ export function drawNodeIncident(context: FaultContext): Incident | undefined {
 
 /** Overflows what the others keep for a node that is away, such as a buffer of messages to resend. */
 function createLoadedOutage(context: FaultContext): Incident {
-  const { draw, start, scale, hop, nodes, clients, profile } = context;
-  const operations = draw.magnitude(100, 1600);
+  const { draw, start, scale, hop, nodes, clients, profile, maxOperations = Infinity } = context;
+  const operations = Math.min(draw.magnitude(100, 1600), maxOperations);
   const needed = (3 * (profile.latencyMs + 3 * hop) * operations) / clients.length;
   const wanted = Math.max(needed, 3 * scale);
   const at = start + scale;
@@ -51,8 +51,9 @@ function createLoadedOutage(context: FaultContext): Incident {
 
 /** Fills logs, segments, batches and caches. A node may miss it all and have to catch up, or restart and have to load it. */
 function createHeavyLoad(context: FaultContext): Incident {
-  const { draw, start, hop, nodes, clients, profile, allows } = context;
-  const operations = Math.min(draw.magnitude(350, 2800), HEAVY_LOAD_STEPS / (profile.operationCost?.steps ?? 1));
+  const { draw, start, hop, nodes, clients, profile, allows, maxOperations = Infinity } = context;
+  const affordable = HEAVY_LOAD_STEPS / (profile.operationCost?.steps ?? 1);
+  const operations = Math.min(draw.magnitude(350, 2800), affordable, maxOperations);
   const latency = profile.latencyMs + 3 * hop;
   // Clients think twice as long as they wait, so that conflicts leave most operations alone.
   const length = Math.min((3 * latency * operations) / clients.length, 2 * affordableMs(profile, 0));

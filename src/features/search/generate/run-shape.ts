@@ -54,7 +54,12 @@ export function shapeNodeRuns(pilot: Scenario): RunShape {
     storm: { min: 8, choices: [12, 18, 24] },
     exclusiveShare: 0.3,
     seesHandlers: !hidesHandlers(pilot),
-    load: { operationsPerScale: [4, 8, 16], minClients: 1, assumesFailover: false },
+    // A search against a model can refute a history only if few of its operations overlap.
+    load: {
+      operationsPerScale: pilot.definition.model ? [2, 3, 6] : [4, 8, 16],
+      minClients: 1,
+      assumesFailover: false,
+    },
   };
 }
 

@@ -1,5 +1,3 @@
-import type { Model } from 'touchstone';
-
 export default {
   init: ({ seats }) => ({ seats, line: [] }),
   operations: {
@@ -12,4 +10,4 @@ export default {
     },
     list: ({ seats, line }) => ({ admitted: line.slice(0, seats), waiting: line.slice(seats) }),
   },
-} satisfies Model<{ seats: number; line: string[] }>;
+};
