@@ -4,6 +4,7 @@ import { traitsOf } from '../../../history/traits.js';
 import { parseDuration } from '../../../hosts/node-api/duration.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { sum } from '../../../support/numbers.js';
+import { splitMix } from '../../../system/clients/mix.js';
 import type { SearchSetup } from '../../../system/system.js';
 import { type Draws, toDuration } from './draws.js';
 import type { FaultContext, FaultEntry, PeriodEntry } from './ingredient.js';
@@ -112,6 +113,14 @@ export function restrictSerialOperations(
 
 export function hasFinalRead({ definition: { finalRead, spec } }: Scenario): boolean {
   return finalRead !== undefined || traitsOf(spec).hasStandardFinalRead;
+}
+
+const UPDATE_FACTOR = 8;
+
+/** For a run that is about races, which need updates. */
+export function favorUpdates(mix: Record<string, number>, { operations }: Scenario['definition']): Record<string, number> {
+  const { updates } = splitMix(mix, operations);
+  return { ...mix, ...Object.fromEntries(updates.map((name) => [name, UPDATE_FACTOR * mix[name]])) };
 }
 
 export function thinkTimeFor(meanMs: number): { uniform: string[] } {

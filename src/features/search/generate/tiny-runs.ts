@@ -6,7 +6,7 @@
 import { createDraws, type Draws, toDuration } from './draws.js';
 import { chooseRequirements, type GeneratedScenario, type RunBasis } from './generate.js';
 import type { FaultEntry, PeriodEntry } from './ingredient.js';
-import { lullAt, thinkTimeFor } from './load.js';
+import { favorUpdates, thinkTimeFor } from './load.js';
 import { deriveScenario } from './setups.js';
 import { affordableMs } from './time-scales.js';
 
@@ -32,31 +32,31 @@ export function generateTinyRun(run: RunBasis): GeneratedScenario | undefined {
   }
 
   function addRound(): void {
-    addPeriod(turn * (draw.pick([0, 1, 2, 3, 5, 8]) + 0.5), {
+    addPeriod(turn * (draw.pick([0, 1, 2, 3, 5]) + 0.5), {
       think: toDuration(turn),
       senders: 1,
-      contend: draw.chance(0.5),
+      contend: draw.chance(0.2),
     });
     if (model!.model.anytime !== undefined && draw.chance(0.5)) {
       const wait = draw.magnitude(
         100,
         Math.max(200, isOfNodes ? Math.min(LONGEST_WAIT_MS, affordableMs(profile)) : 6000),
       );
-      addPeriod(wait, { think: lullAt(elapsed, wait).think });
+      addPeriod(wait, { think: toDuration(2 * wait) });
     }
     // A client sends its next request as soon as it has a reply, which may overtake what the first has left to do.
     const spread = Math.max(0.2, draw.pick([0.1, 0.1, 1]) * context.hop);
-    addPeriod(draw.pick([2 * spread, turn / 2]), {
+    addPeriod(draw.pick([turn / 4, turn / 2]), {
       think: thinkTimeFor(spread),
-      senders: draw.pick([2, 3]),
-      contend: draw.chance(0.7),
+      senders: draw.pick([2, 3, 3]),
+      contend: draw.chance(0.3),
     });
-    addPeriod(2 * turn, { think: thinkTimeFor(turn), readers: clients });
+    addPeriod(1.5 * turn, { think: thinkTimeFor(turn), readers: clients });
   }
 
   if (clients === 1) addPeriod(turn * OPERATIONS_OF_ONE_CLIENT, { think: toDuration(turn) });
   // Members take long to start, so their runs have more rounds.
-  else for (let rounds = isOfNodes ? draw.pick([1, 1, 2]) : 4; rounds > 0; rounds--) addRound();
+  else for (let rounds = isOfNodes ? draw.pick([1, 2, 3]) : 4; rounds > 0; rounds--) addRound();
   const faults = clients > 1 && isOfNodes ? drawSlowLink(run, draw, turn) : [];
   const name = clients === 1 ? 'one request at a time' : 'a few concurrent requests';
   const timing = { clients, think: toDuration(2 * elapsed), periods, duration: toDuration(elapsed) };
@@ -64,7 +64,7 @@ export function generateTinyRun(run: RunBasis): GeneratedScenario | undefined {
     scenario: `${pilot.definition.name} with ${name}${faults.length > 0 ? ' and a slow link' : ''}`,
     seed,
     config: setup.config,
-    workload: { ...run.workload, ...timing, calm: undefined, readBack: true },
+    workload: { ...run.workload, ...timing, mix: favorUpdates(setup.mix ?? pilot.workload!.mix, pilot.definition), calm: undefined, readBack: true },
     ...(isOfNodes && { network: { delay: { exponential: toDuration(meanDelay) } } }),
     ...(faults.length > 0 && { faults }),
     ...(profile.shape.subject === 'simulatedMembers' && { stalls: 'random' }),

@@ -4,13 +4,12 @@
  */
 
 import type { Scenario } from '../../../scenario/scenario.js';
-import { splitMix } from '../../../system/clients/mix.js';
 import { toDuration } from './draws.js';
+import { favorUpdates } from './load.js';
 
 /** How far apart the requests of each wave are, in operation lengths. */
 const WAVE_WIDTHS = [0, 0, 0.1, 0.3, 1, 0, 0.1, 0.6];
 const FIRST_SLOW_WAVE = 5;
-const UPDATE_FACTOR = 8;
 
 /** Returns the `workload` and `faults` of a scenario. `lengthMs` is that of one operation, and `slowPair` may be empty. */
 export function arrangeInWaves(
@@ -19,8 +18,7 @@ export function arrangeInWaves(
   lengthMs: number,
   slowPair: readonly string[],
 ) {
-  const { updates } = splitMix(load.mix, definition.operations);
-  const mix = { ...load.mix, ...Object.fromEntries(updates.map((name) => [name, UPDATE_FACTOR * load.mix[name]])) };
+  const mix = favorUpdates(load.mix, definition);
   const gap = (nodes.length + 1) * lengthMs;
   const periods = WAVE_WIDTHS.map((width, i) => {
     const spread = Math.max(1, width * lengthMs);
