@@ -69,7 +69,7 @@ test('the search finds a race in its tiny runs', async () => {
     '--config',
     'bug=seat-checked-locally',
     '--first-seed',
-    '9',
+    '21',
     '--seeds',
     '1',
     '--no-shrink',
