@@ -118,7 +118,10 @@ export function hasFinalRead({ definition: { finalRead, spec } }: Scenario): boo
 const UPDATE_FACTOR = 8;
 
 /** For a run that is about races, which need updates. */
-export function favorUpdates(mix: Record<string, number>, { operations }: Scenario['definition']): Record<string, number> {
+export function favorUpdates(
+  mix: Record<string, number>,
+  { operations }: Scenario['definition'],
+): Record<string, number> {
   const { updates } = splitMix(mix, operations);
   return { ...mix, ...Object.fromEntries(updates.map((name) => [name, UPDATE_FACTOR * mix[name]])) };
 }
