@@ -55,9 +55,13 @@ const MEMBER_SEARCH_SEEDS_PER_SEED = 4;
  */
 const BANK_SEARCH_SEEDS = { withCrashes: 52, otherwise: 40 };
 
+/** A model checks every reply, so a bug shows in more of the runs. */
+const MODEL_SEARCH_SEEDS = 60;
+
 function countNodeSeeds(nameOrPath: string, { seeds }: RunRequest): number {
   if (seeds !== undefined) return SEARCH_SEEDS_PER_SEED * seeds;
-  const { specifications, spec } = resolveSystemArgument(nameOrPath);
+  const { specifications, spec, model } = resolveSystemArgument(nameOrPath);
+  if (model !== undefined) return MODEL_SEARCH_SEEDS;
   if (specifications === undefined) return MAX_CONFORMANCE_SEARCH_SEEDS;
   return BANK_SEARCH_SEEDS[spec.tolerates.crashes ? 'withCrashes' : 'otherwise'];
 }
