@@ -143,14 +143,12 @@ function findUnknownChoice(
   return { reason: 'ambiguous', why, code: 'too-many-choices' };
 }
 
-/** For each state that allows a completed call: the state after it, and that after the same call without a reply, if either is new. */
+/** For each state that a completed call changes: the state after it, and that after the same call without a reply. */
 function listChanges(guarded: GuardedModel, op: number, states: readonly unknown[]) {
   const twin = asTimedOut(guarded, op);
   return states.flatMap((state) => {
     const [withReply, withoutReply] = [op, twin].map((one) => probeModel(() => guarded.plain.step(state, one))?.[0]);
-    if (withReply === undefined) return [];
-    const isNew = (next: unknown) => next !== undefined && !isSameData(next, state);
-    return isNew(withReply) || isNew(withoutReply) ? [{ withReply, withoutReply }] : [];
+    return withReply === undefined || isSameData(withReply, state) ? [] : [{ withReply, withoutReply }];
   });
 }
 

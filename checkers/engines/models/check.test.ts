@@ -144,6 +144,22 @@ describe('a mistake in the model accuses nobody', () => {
     expect(verdictOf(model, calls)).toContain(message);
   });
 
+  test('nor does a wrong name whose value is null at first', () => {
+    const model = seatsWith({ list: ({ owners }) => ({ owner: owners[1] }) });
+    expect(verdictOf(model, calls)).toMatch(/^unknown: .*returns "owner"/);
+  });
+
+  test('but an optional argument is no mistake', () => {
+    const model: CustomModel = {
+      init: () => ({}),
+      partition: ({ value }) => Object(value).seat,
+      operations: {
+        reserve: (state, { guest, title = '' }) => ({ granted: (state.owner ??= title + guest) === guest }),
+      },
+    };
+    expect(verdictOf(model, [reserve('ann', true), reserve('bob', true)])).toMatch(/^fail/);
+  });
+
   test('nor does a wrong name in a call that another needs', () => {
     const model = seatsWith({
       reserve: (state, args, ...rest) => ({ ok: Object(seats.operations.reserve!(state, args, ...rest)).granted }),
@@ -240,6 +256,18 @@ describe('holds that expire', () => {
     expect([found.verdict, found.coverage.usedAnytime]).toEqual([verdict, usedAnytime]);
   });
 
+  test('another use of the clock is no expiry', () => {
+    const stamped = {
+      ...holds,
+      operations: {
+        ...holds.operations,
+        now: (...[, , , call]: [unknown, unknown, unknown, { start: number }]) => ({ time: call.start }),
+      },
+    };
+    const history = historyOfTimedCalls([...peekAt(200, 1), { f: 'now', result: { time: 300 }, start: 300 }]);
+    expect(checkAgainstModel('linearizability', stamped, history).coverage.usedAnytime).toBe(false);
+  });
+
   test('too many possible states leave a difference undecided', () => {
     expect(check(peekAt(200, 13, 12))).toMatchObject({ verdict: 'unknown', reason: 'budget' });
   });
@@ -273,6 +301,18 @@ describe('the weaker levels', () => {
       const calls = [reserve('ann', true), reserve('bob', true), free, list({ 1: 'bob' })];
       expect(verdictOf(model, calls, 'serializability')).toBe('pass: ');
       expect(verdictOf(model, calls, 'serializability', declared)).toMatch(/^fail: No order of the updates/);
+    });
+
+    test('a refusal from an old state does not force a slow update to come early', () => {
+      const calls = [
+        reserve('ann', true),
+        free,
+        reserve('cy', true, { client: 'c3', start: 4, end: 100 }),
+        reserve('bob', false, { client: 'c2', start: 10, end: 20 }),
+        reserve('dee', true, { start: 30, end: 40 }),
+        { ...free, start: 50, end: 60 },
+      ];
+      expect(verdictOf(model, calls, 'serializability', declared)).toBe('pass: ');
     });
 
     test("a refusal may come from an old state, but not from one without its client's writes", () => {

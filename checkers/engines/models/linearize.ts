@@ -2,6 +2,7 @@ import type { Call } from '../../../src/history/call-log.js';
 import { truncateText } from '../../../src/support/text/format-text.js';
 import type { Findings } from '../../base/checker.js';
 import type { Explanation } from '../../base/findings.js';
+import { unlessOutOfBudget } from '../../base/search-budget.js';
 import { checkPartitions } from '../order/check.js';
 import { explainWithStates, withGeneralSearch } from '../order/general-partition.js';
 import type { SearchDoubt } from '../order/model.js';
@@ -65,7 +66,15 @@ function showsDeadline(problem: ModelProblem): boolean {
   const atStart = (call: Call) => guarded.operationOf({ ...call, invoke: 0, end: Math.min(call.end, 0) });
   const timeless = withoutLostReads(problem, tasks).map((task) => ({ ...task, op: atStart(calls[task.operation]) }));
   const withoutMoves = { ...problem, guarded: { ...guarded, variants: [guarded.plain] } };
-  return probeModel(() => searchLevel(withoutMoves, timeless, 0.2))?.is === 'refuted';
+  const result = probeModel(() => searchLevel(withoutMoves, timeless, 0.2));
+  if (result?.is !== 'refuted') return false;
+  // The model may use the clock for something else, so a move must explain the difference.
+  const { task, states } = result.failure;
+  const endless = guarded.operationOf({ ...calls[task.operation], invoke: 0, end: -1 });
+  const needsMove = (state: unknown) =>
+    guarded.plain.step(state, endless).length === 0 && guarded.variants[1].step(state, endless).length > 0;
+  problem.allowWork(problem.steps);
+  return unlessOutOfBudget(() => probeModel(() => states.some(needsMove))) ?? false;
 }
 
 const MAX_KEY_LENGTH = 100;

@@ -1,5 +1,6 @@
-/** Finds a name that a model's `operations` use, and that the system does not. Only the model or the system file can be wrong then. */
+/** Finds a name that a model's `operations` use, and that the system does not. That is most likely a mistake in the model. */
 
+import { fingerprintOf } from '../../../src/support/data/fingerprint.js';
 import { joinWithAnd } from '../../../src/support/text/format-text.js';
 import type { ModelProblem, ModelTask } from './check.js';
 import type { GuardedModel } from './guard-model.js';
@@ -8,14 +9,17 @@ import { hasFields, listReplyDifferences, matchesReply } from './reply-differenc
 
 /** `stuck` is the call at which a search has failed, and `states` are some that it has reached. Returns a clause. */
 export function findMisnamedField(
-  { guarded, tasks, isImported }: ModelProblem,
+  { guarded, calls, tasks, isImported }: ModelProblem,
   stuck: ModelTask,
   states: readonly unknown[],
 ): string | undefined {
-  const begun = tasks.filter(({ invoke }) => invoke <= stuck.end!);
+  const keyOf = ({ operation }: ModelTask) => guarded.partitionOf(calls[operation]);
+  const running = tasks.filter(
+    (task) => task.invoke <= stuck.end! && task.end! >= stuck.end! && keyOf(task) === keyOf(stuck),
+  );
   const byName = Map.groupBy(tasks, ({ op }) => guarded.callOf(op).f);
   // The search may blame a call that needs another, which it could not place.
-  for (const { op } of begun.filter(({ end = -1 }) => end >= stuck.end!)) {
+  for (const { op } of running) {
     const alike = byName.get(guarded.callOf(op).f)!;
     const found = findUnreturnedField(guarded, op, alike, states);
     if (found !== undefined) return found;
@@ -38,11 +42,13 @@ function findUnreturnedField(
   const { f } = callOf(op);
   const outputs = alike.flatMap((task) => (task.end === undefined ? [] : [callOf(task.op).output]));
   const predictions = states.flatMap((state) => probeModel(() => predict!(state, op)) ?? []);
-  if (!outputs.every(hasFields) || predictions.some(({ expected, actual }) => matchesReply(expected, actual)))
-    return undefined;
+  const isPossible = predictions.some(
+    ({ expected, actual }) => !hasOnlyNulls(expected) && matchesReply(expected, actual),
+  );
+  if (!outputs.every(hasFields) || isPossible) return undefined;
   const returned = [...new Set(outputs.flatMap(Object.keys))];
   for (const { expected, actual } of predictions) {
-    if (expected === null) continue;
+    if (expected === null || matchesReply(expected, actual)) continue;
     if (!hasFields(expected))
       return `operations.${f} returned ${formatModelValue(expected)}, but the replies have fields. Return an object, such as {${returned[0] ?? 'result'}: VALUE}`;
     const differing = listReplyDifferences(expected, actual).map(({ path }) => String(path[0]));
@@ -54,11 +60,17 @@ function findUnreturnedField(
   return undefined;
 }
 
+/** Such a result matches a reply with any other names. */
+function hasOnlyNulls(result: unknown): boolean {
+  const values = hasFields(result) ? Object.values(result) : [];
+  return values.length > 0 && values.every((value) => (value ?? null) === null);
+}
+
 const SAMPLED_CALLS = 8;
 
 /** Finds an argument that the model reads and no request has, if it also ignores one that they have. */
 function findUnsentArgument(
-  { callOf, predict }: GuardedModel,
+  { callOf, predict, partitionOf }: GuardedModel,
   name: string,
   alike: readonly ModelTask[],
   states: readonly unknown[],
@@ -76,8 +88,10 @@ function findUnsentArgument(
     for (const state of states) probeModel(() => predict!(state, op, { args: watch }));
   }
   const [unsent] = read.difference(sent);
-  // A model seldom needs the ID of a request.
-  const ignored = [...sent.difference(read)].filter((field) => field !== 'tx');
+  // An operation seldom needs the ID of its request, or the key of its partition.
+  const isKey = (field: string) =>
+    alike.every(({ op }) => partitionOf(callOf(op)) === fingerprintOf(Object(callOf(op).input)[field]));
+  const ignored = [...sent.difference(read)].filter((field) => field !== 'tx' && !isKey(field));
   if (unsent === undefined || ignored.length === 0) return undefined;
   return `operations.${name} reads the argument "${unsent}", which no request has, and ignores ${joinWithAnd(ignored)}. Correct the name in the model or under "args"`;
 }

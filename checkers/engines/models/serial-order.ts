@@ -21,7 +21,7 @@ const RULE = 'no-order';
 
 /**
  * Checks that the operations have some serial order. Orders that are closer to real time are easier to find, so it tries a
- * linearization, then lets the reads come early, and then every call. Only the last search can refute, and only a small history.
+ * linearization, then lets the reads come early, and then every call. Of these, only the last can refute, and only a small history.
  */
 export function serializeWithModel(problem: ModelProblem, { keeps, weakerLevel }: SerialOrderRequest): Findings {
   const { guarded, history } = problem;
@@ -31,7 +31,8 @@ export function serializeWithModel(problem: ModelProblem, { keeps, weakerLevel }
   let searched = tasks;
   let result: LevelResult = searchLevel(problem, tasks, keeps === 'real-time' ? 1 : 0.3);
   // A declared level also puts the updates in real-time order. That can be refuted in a far longer history.
-  const isDeclared = history.header.config.consistency !== undefined && declaresOneOrder(history.header);
+  const isDeclared =
+    weakerLevel === undefined && history.header.config.consistency !== undefined && declaresOneOrder(history.header);
   const ofUpdates = isDeclared && result.is !== 'found' ? orderUpdates(problem, tasks) : undefined;
   const isOfUpdates = ofUpdates?.result.is === 'refuted';
   if (isOfUpdates) ({ result, updates: searched } = ofUpdates);

@@ -21,34 +21,57 @@ export interface UpdateOrder {
   reads: ModelTask[];
 }
 
-/** Each search allows one more kind of refusal. */
+/** Each search but the first allows further refusals. */
 const MAX_SEARCHES = 8;
+const TOO_MANY_REFUSALS: LevelResult = {
+  is: 'undecided',
+  doubt: { reason: 'budget', why: 'too many updates were refused on an old state' },
+};
 
 /**
  * Searches for an order of the updates that respects real time. A refusal changes nothing, so a replica may give it from an old
- * state, as it does a read. If the search fails at one, all calls of that operation with that result count as reads.
+ * state, as it does a read. If the search fails, the refusals that may be why count as reads, and it starts again.
  */
 export function orderUpdates(problem: ModelProblem, tasks: readonly ModelTask[]): UpdateOrder {
-  const { guarded, calls } = problem;
-  const kindOf = ({ operation }: ModelTask) => canonicalJson([calls[operation].f, calls[operation].output]);
-  const refusalKinds = new Set<string>();
-  const isRefusal = (task: ModelTask) =>
-    refusalKinds.size > 0 && task.end !== undefined && refusalKinds.has(kindOf(task));
-  for (;;) {
+  const { guarded } = problem;
+  const refusals = new Set<number>();
+  const isRefusal = ({ operation }: ModelTask) => refusals.has(operation);
+  for (let searches = 1; ; searches++) {
     const updates = tasks
       .filter(({ op }) => !guarded.isRead(op))
       .map((task) => (isRefusal(task) ? { ...task, end: undefined } : task));
     const result = searchLevel(problem, updates, 0.5);
     const reads = tasks.filter((task) => guarded.isRead(task.op) || isRefusal(task));
-    if (result.is !== 'refuted' || !mayBeRefusal(problem, result.failure)) return { result, updates, reads };
-    if (refusalKinds.size >= MAX_SEARCHES)
-      return {
-        result: { is: 'undecided', doubt: { reason: 'budget', why: 'too many updates were refused on an old state' } },
-        updates,
-        reads,
-      };
-    refusalKinds.add(kindOf(result.failure.task));
+    if (result.is !== 'refuted') return { result, updates, reads };
+    const found = listRefusals(problem, updates, result.failure);
+    if (found.length === 0 && mayBeRefusal(problem, result.failure)) found.push(result.failure.task);
+    if (found.length === 0) return { result, updates, reads };
+    if (searches === MAX_SEARCHES) return { result: TOO_MANY_REFUSALS, updates, reads };
+    for (const { operation } of found) refusals.add(operation);
   }
+}
+
+const SAMPLED_STATES = 24;
+
+/** Lists the calls of each operation and result that had occurred by the failure, and that has changed none of the states so far. */
+function listRefusals(problem: ModelProblem, updates: readonly ModelTask[], { task, seen }: ModelFailure): ModelTask[] {
+  const { guarded, calls } = problem;
+  const states = [...new Set([...seen.slice(0, SAMPLED_STATES), ...seen.slice(-SAMPLED_STATES)])];
+  const kindOf = ({ operation }: ModelTask) => canonicalJson([calls[operation].f, calls[operation].output]);
+  const listChanges = (op: number) =>
+    states.flatMap((state) =>
+      (probeModel(() => guarded.plain.step(state, op)) ?? []).map((next) => !isSameData(next, state)),
+    );
+
+  function areRefusals(alike: readonly ModelTask[]): boolean {
+    if (!alike.some(({ end }) => end! <= task.end!)) return false;
+    const changes = [...new Set(alike.map(({ op }) => op))].flatMap(listChanges);
+    return changes.length > 0 && !changes.includes(true);
+  }
+
+  problem.allowWork(Infinity);
+  const completed = updates.filter(({ end }) => end !== undefined);
+  return [...Map.groupBy(completed, kindOf).values()].filter(areRefusals).flat();
 }
 
 /** Whether some state so far gives the call its result, and is left as it is. It may be so if there are too many to try. */

@@ -14,10 +14,10 @@ export const lastErrorsOf = oncePerHistory((history: History): ReadonlyMap<numbe
   const errors = new Map<number, Record<string, unknown>>();
   for (const [i, first] of invoke.entries()) {
     const rows = (ending[i] !== ENDED_OK && byClient.get(nodeAt(history, first))) || [];
-    const last = rows[firstAbove(rows, end[i]) - 1];
     // A late error may answer an earlier operation, which has timed out.
-    const isStale = history.ref[last] >= 0 && history.ref[last] < first;
-    if (last > first && !isStale) errors.set(i, history.body(last));
+    const isStale = (row: number) => history.ref[row] >= 0 && history.ref[row] < first;
+    const last = rows.slice(firstAbove(rows, first), firstAbove(rows, end[i])).findLast((row) => !isStale(row));
+    if (last !== undefined) errors.set(i, history.body(last));
   }
   return errors;
 });

@@ -68,14 +68,15 @@ export function readModelCalls(history: History, plainOperations: readonly strin
   return calls;
 }
 
-const TOO_MANY_REQUESTS = 429;
+/** Misdirected Request and Too Many Requests. */
+const UNSERVED_STATUSES = [421, 429];
 
 /** A service's result has a status. Like a row of `errors`, that may say that the request was not served. */
 function readResult(spec: SystemSpec, name: string, result: Record<string, unknown>, end: number): Ending {
   const row = findErrorRow(spec, name, result);
   const status = row === undefined ? (statusOfReply(spec, result) ?? 0) : 0;
   if (row === 'unknown' || status >= 500) return UNKNOWN;
-  if (typeof row === 'string' || status === TOO_MANY_REQUESTS) return { outcome: 'fail', output: undefined, end };
+  if (typeof row === 'string' || UNSERVED_STATUSES.includes(status)) return { outcome: 'fail', output: undefined, end };
   return { outcome: 'ok', output: unwrapResult(result), end };
 }
 

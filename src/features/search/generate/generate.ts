@@ -56,7 +56,7 @@ export function drawRunBasis(space: ScenarioSpace, seed: number) {
   return { ...space, seed, setup, workload, meanDelay, length, context, isLeaderCluster };
 }
 
-/** A search against a model can seldom refute a long history, so the longest runs are left to a long search. */
+/** A search against a model can seldom refute a long history, so the low seeds, which `conform` uses, get no heavy load. */
 function limitLoadForModel(seed: number): number {
   return Math.max(150, 3 * seed);
 }
