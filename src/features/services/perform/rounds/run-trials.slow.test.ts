@@ -8,7 +8,7 @@ import {
 import { ATOMIC, exactlyOnce, LOST_UPDATE } from '../../../../../test/support/fake-service/services.js';
 import { trialResultsOf } from '../../compare/trial-results.js';
 
-// These tests run whole trials on a fake service. follow-up.test.ts has what follows a trial that differs.
+// These tests run whole trials on a fake service. follow-up.slow.test.ts has what follows a trial that differs.
 
 const RACE = createFakeScenario(['pay', 'pay']);
 const MIXED_RACE = createFakeScenario(['pay', 'cancel']);
