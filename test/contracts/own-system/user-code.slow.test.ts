@@ -105,7 +105,7 @@ describe('user code that never returns', () => {
       'model.cjs': 'module.exports = {init: () => 0, step() { for (;;); }};',
       'log.edn': '{:process 0 :type :invoke :f :read :value nil}\n{:process 0 :type :ok :f :read :value 1}\n',
     };
-    expect(touchstone(files, 'check', 'log.edn', '--model', './model.cjs')).toEqual(stopped('step()'));
+    expect(touchstone(files, 'check', 'log.edn', '--model', './model.cjs')).toEqual(stopped('"p0"}, 1)'));
   }, 60_000);
 });
 

@@ -77,6 +77,6 @@ test('the search finds a race in its tiny runs', async () => {
     '1',
   ];
   const { code, out } = await runCli(['explore', SYSTEM, ...flags, '--out', folder]);
-  expect(out).toContain('a few concurrent requests');
+  expect(out).toContain('a-few-concurrent-requests');
   expect(code).toBe(1);
 });
