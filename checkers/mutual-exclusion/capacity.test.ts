@@ -22,7 +22,7 @@ const CAPACITIES: MutualExclusionSpec[] = [
 ];
 
 /**
- * Checks steps such as `n1 enter {"r":true}`, which are a millisecond apart. `n1 tells n2` is a message that arrives at once, `wait`
+ * Checks steps such as `n1 enter {"r":true}`, which are a millisecond apart. `n1 sends n2` is a message that arrives at once, `wait`
  * takes a second, and `c1 acquire` and `c1 ok` are the events of a client. A node in `vague` does not say which messages it has seen.
  */
 function check(steps: string, lock: MutualExclusionSpec, { vague = [] as string[], crashes = false } = {}) {
@@ -44,7 +44,7 @@ function check(steps: string, lock: MutualExclusionSpec, { vague = [] as string[
         { t, v: 'client', k: 'invoke', node, body: JSON.stringify({ do: action, at: 'n1', ...JSON.parse(rest) }) },
       ];
     const own = { t, node, seq: ++countersOf(node).seq, ...(!vague.includes(node) && { seen: countersOf(node).seen }) };
-    if (action !== 'tells') return [{ ...own, v: 'node', k: action, body: rest }];
+    if (action !== 'sends') return [{ ...own, v: 'node', k: action, body: rest }];
     countersOf(rest).seen++;
     return [
       { ...own, v: 'relay', k: 'send', to: rest, type: 'note' },
@@ -66,7 +66,7 @@ const R = '{"r":true}';
 const W = '{"r":false}';
 const TWO = { ...EVENTS, permits: 2 };
 const SHARED = { ...EVENTS, shared: 'r' };
-const HANDOVER = 'n1 enter, n2 enter, n1 leave, n1 tells n3, n3 enter, n2 leave, n3 leave';
+const HANDOVER = 'n1 enter, n2 enter, n1 leave, n1 sends n3, n3 enter, n2 leave, n3 leave';
 const HOLDERS = 'c1 acquire, c1 ok, c2 acquire, c2 ok';
 
 test.each<[string, MutualExclusionSpec, string, RegExp, Parameters<typeof check>[2]?]>([
@@ -93,13 +93,13 @@ test.each<[string, MutualExclusionSpec, string, RegExp, Parameters<typeof check>
   [
     'a permit is free only by chance',
     TWO,
-    HANDOVER.replace('n1 tells n3, ', ''),
+    HANDOVER.replace('n1 sends n3, ', ''),
     /^overlap: n1, n2 and n3 could have been/,
   ],
   [
     'a node misses a handover of the other permit',
     TWO,
-    'n1 enter, n1 leave, n1 tells n2, n2 enter, n3 enter, n2 leave, n3 leave',
+    'n1 enter, n1 leave, n1 sends n2, n2 enter, n3 enter, n2 leave, n3 leave',
     /^pass$/,
   ],
   [
@@ -125,13 +125,13 @@ test.each<[string, MutualExclusionSpec, string, RegExp, Parameters<typeof check>
   [
     'readers overlap, and a writer follows',
     SHARED,
-    `n1 enter ${R}, n2 enter ${R}, n1 leave, n2 leave, n1 tells n3, n2 tells n3, n3 enter`,
+    `n1 enter ${R}, n2 enter ${R}, n1 leave, n2 leave, n1 sends n3, n2 sends n3, n3 enter`,
     /^pass$/,
   ],
   [
     'a writer waits for only one reader',
     SHARED,
-    `n1 enter ${R}, n2 enter ${R}, n1 leave, n2 leave, n2 tells n3, n3 enter ${W}`,
+    `n1 enter ${R}, n2 enter ${R}, n1 leave, n2 leave, n2 sends n3, n3 enter ${W}`,
     /^overlap: n1 and n3 .* n3 had exclusive access/,
   ],
   [
@@ -280,7 +280,7 @@ function play(lock: MutualExclusionSpec, choices: readonly Choice[], vague: read
     } else if (action < 4 && open.length > 0) leave(open[pick % open.length]);
     else if (!ofClients)
       for (const to of NODES.filter((other, i) => other !== node && i !== pick % 8)) {
-        steps.push(`${node} tells ${to}`);
+        steps.push(`${node} sends ${to}`);
         const theirs = known.get(to)!;
         known.set(to, { must: vague.includes(to) ? theirs.must : theirs.must.union(must), may: theirs.may.union(may) });
       }

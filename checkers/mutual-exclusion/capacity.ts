@@ -80,7 +80,7 @@ const BOOLEANS = new Map<unknown, boolean>([
 
 /**
  * Returns a function that reads `isShared` from one of the events `rows`. A missing field means false, unless they all lack it:
- * its name may then be wrong. A section that cannot be read counts as shared, which accuses nobody, and leaves the check undecided.
+ * its name may then be wrong. A section that cannot be read counts as shared, which cannot cause a violation, and leaves the check undecided.
  */
 export function createModeReader({ history, unjudged }: FindingsBuilder, { shared }: Capacity, rows: Iterable<number>) {
   const valueAt = (row: number) => readNamedField(history.body(row), shared!);

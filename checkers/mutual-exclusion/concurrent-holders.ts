@@ -91,7 +91,7 @@ function createRivalFinder(history: History, spec: MutualExclusionSpec, order: H
   };
 }
 
-/** Whoever has learned of one leave of a process has learned of its earlier ones. */
+/** A node that has learned of one leave of a process has also learned of its earlier ones. */
 function dropSuperseded(sections: readonly CriticalSection[]): CriticalSection[] {
   const keyOf = ({ process, isShared }: CriticalSection) => 2 * process + Number(isShared);
   const lastLeaves = new Map<number, number>();

@@ -9,7 +9,7 @@
  *     the IDs of the transfers            which transfers are in flight
  *
  * Each of these sorts the transfers into buckets. A bucket with too much in flight can only shrink if its sender is rolled back, and
- * one with too little can only grow if its receiver is. So a difference also tells the search for a cut which way to go.
+ * one with too little can only grow if its receiver is. So a difference also gives the search for a cut its direction.
  */
 
 import type { History } from '../../src/history/history.js';

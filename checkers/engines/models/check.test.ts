@@ -112,7 +112,7 @@ describe('linearizability', () => {
   });
 });
 
-describe('a mistake in the model accuses nobody', () => {
+describe('a mistake in the model leaves the verdict unknown', () => {
   let outside = 0;
   const calls = [reserve('ann', true), reserve('bob', false), list({ 1: 'ann' })];
 
@@ -144,7 +144,7 @@ describe('a mistake in the model accuses nobody', () => {
     expect(verdictOf(model, calls)).toContain(message);
   });
 
-  test('nor does a wrong name whose value is null at first', () => {
+  test('so does a wrong name whose value is null at first', () => {
     const model = seatsWith({ list: ({ owners }) => ({ owner: owners[1] }) });
     expect(verdictOf(model, calls)).toMatch(/^unknown: .*returns "owner"/);
   });
@@ -160,7 +160,7 @@ describe('a mistake in the model accuses nobody', () => {
     expect(verdictOf(model, [reserve('ann', true), reserve('bob', true)])).toMatch(/^fail/);
   });
 
-  test('nor does a wrong name in a call that another needs', () => {
+  test('so does a wrong name in a call that another needs', () => {
     const model = seatsWith({
       reserve: (state, args, ...rest) => ({ ok: Object(seats.operations.reserve!(state, args, ...rest)).granted }),
     });
@@ -168,7 +168,7 @@ describe('a mistake in the model accuses nobody', () => {
     expect(verdictOf(model, race)).toMatch(/^unknown: .*returns "ok"/);
   });
 
-  test('nor does a step that never changes its state', () => {
+  test('so does a step that never changes its state', () => {
     const model: CustomModel = { init: () => 0, step: (state, _, output) => [Object(output).granted !== false, state] };
     expect(verdictOf(model, calls)).toMatch(/^unknown: .*depended on its state/);
   });
@@ -193,14 +193,14 @@ describe('a value that the system chooses', () => {
     ['is taken from the reply', [issue('x'), issue('y'), listIds('x', 'y')], /^pass/],
     ['can be rejected', [issue('x'), issue('x')], /^fail: .*the model returns \{"id": "a new ID"\}/],
     [
-      'accuses nobody if no reply shows it',
+      'leaves the verdict unknown if no reply shows it',
       [issue('x'), issue(undefined, 'c2'), listIds('x', 'y')],
       /^unknown: .*got no reply/,
     ],
     ['is no excuse for an earlier difference', [issue('x'), listIds(), issue(undefined, 'c2')], /^fail/],
   ])('%s', (_, calls, verdict) => expect(verdictOf(tickets, calls)).toMatch(verdict));
 
-  test('accuses nobody if the only replies chose nothing', () => {
+  test('leaves the verdict unknown if the only replies chose nothing', () => {
     const jobs: CustomModel = {
       init: () => new Set(),
       operations: {
@@ -216,7 +216,7 @@ describe('a value that the system chooses', () => {
     expect(verdictOf(jobs, calls)).toMatch(/^unknown: .*got no reply/);
   });
 
-  test('accuses nobody in the form with step either', () => {
+  test('leaves the verdict unknown in the form with step too', () => {
     const model: CustomModel<string[]> = {
       init: () => [],
       step: (ids, { f }, output) =>
