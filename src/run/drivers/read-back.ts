@@ -6,14 +6,16 @@ import { splitMix } from '../../system/clients/mix.js';
 import type { DriverContext } from './driver.js';
 import type { RequestGenerator } from './requests.js';
 
-type ReadBackPorts = Pick<DriverContext, 'nodes' | 'operations' | 'clients' | 'now' | 'schedule'>;
+type ReadBackPorts = Pick<DriverContext, 'nodes' | 'operations' | 'clients' | 'now' | 'schedule'> & {
+  model: object | undefined;
+};
 
 /** Returns a generator that also remembers the updates of a workload, and the function that reads them at its end. */
 export function createReadBack({ mix, route }: ScenarioWorkload, generator: RequestGenerator, ports: ReadBackPorts) {
   const { nodes, operations, clients } = ports;
   const { reads } = splitMix(mix, operations);
   const clientNames = [...clients.keys()];
-  const latest = createLatestWrites(operations, reads);
+  const latest = createLatestWrites(ports, reads);
 
   const requests: RequestGenerator = {
     ...generator,

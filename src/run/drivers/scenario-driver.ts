@@ -25,7 +25,8 @@ export function createScenarioDriver(
 
   function startWorkload(load: ScenarioWorkload, context: DriverContext, done: () => void): void {
     const generator = createRequestGenerator(load, context);
-    const { requests = generator, readBack } = load.readBack ? createReadBack(load, generator, context) : {};
+    const ports = { ...context, model: scenario.definition?.model };
+    const { requests = generator, readBack } = load.readBack ? createReadBack(load, generator, ports) : {};
     const finish = readBack === undefined ? done : () => readBack(done);
     const calmDown = () => runCalmPhase(load, context.patience!, requests, context, finish);
     function begin(): void {

@@ -55,7 +55,7 @@ export const SETTLING_TIME = '300ms';
 function listReadBackSteps(basis: EdgeBasis, calls: readonly EdgeCall[]): Fields[] {
   const { system, nodes, updates, mayMove } = basis;
   const reads = [...new Set([...basis.reads, ...(system.finalRead?.operations ?? [])])];
-  const latest = createLatestWrites(system.operations, reads);
+  const latest = createLatestWrites(system, reads);
   for (const { at, operation: name, args } of calls)
     if (updates.includes(name)) latest.add({ name, arguments: args }, clientAt(basis, at));
   return latest.list().flatMap(({ read, writer }, round) =>

@@ -61,8 +61,6 @@ export function compileSystem(
     operations[name] = withSessionField(spec, name, operations[name]!, document.session!);
 
   const model = loadModel(source, document, definitions, { ...spec, ...checks });
-  for (const name of model === undefined ? [] : operationNames)
-    operations[name] = { ...operations[name]!, takesArgumentsOfUpdates: true };
   const defaultMix = compileDefaultMix(source, definitions, base);
   const folder = dirname(source.file);
   const scenarios = document.scenarios && resolve(folder, document.scenarios);

@@ -4,6 +4,12 @@ import type { OperationRequest } from './session.js';
 
 type Fields = Record<string, unknown>;
 
+interface ReadableSystem {
+  operations: Readonly<Record<string, ClientOperation>>;
+  /** With a model, any argument may name what an update changes, so a read takes all those that both have. */
+  model?: object | undefined;
+}
+
 /** A read that shows the effect of an update. Its other arguments are drawn as usual. */
 export interface ReadOfUpdate {
   name: string;
@@ -12,7 +18,7 @@ export interface ReadOfUpdate {
 
 /** Returns the reads among `reads` that ask for the keys or accounts of an update. A transaction is read by another one. */
 export function listReadsOfUpdate(
-  operations: Readonly<Record<string, ClientOperation>>,
+  { operations, model }: ReadableSystem,
   reads: readonly string[],
   { name, arguments: args }: Pick<OperationRequest, 'name' | 'arguments'>,
 ): ReadOfUpdate[] {
@@ -23,10 +29,10 @@ export function listReadsOfUpdate(
   }
   const account = args.account ?? (meaningOf(name) === 'transfer' ? args.to : undefined);
   return reads.flatMap((read) => {
-    const { feature, constants = {}, arguments: schema, takesArgumentsOfUpdates } = operations[read];
+    const { feature, constants = {}, arguments: schema } = operations[read];
     if (feature !== undefined || meaningOf(read) === 'snapshot') return [];
     const { properties = {} } = Object(schema);
-    const subjects = Object.entries({ ...(takesArgumentsOfUpdates && args), key: args.key, account }).filter(
+    const subjects = Object.entries({ ...(model && args), key: args.key, account }).filter(
       ([field, value]) => value !== undefined && field in properties && !(field in constants),
     );
     return { name: read, arguments: Object.fromEntries(subjects) };
@@ -37,13 +43,13 @@ export function listReadsOfUpdate(
 const MAX_READS_PER_NODE = 8;
 
 /** Remembers the reads of the latest updates, each with the client that wrote last. It omits those that need an earlier result. */
-export function createLatestWrites(operations: Readonly<Record<string, ClientOperation>>, reads: readonly string[]) {
-  const independent = reads.filter((name) => operations[name].references === undefined);
+export function createLatestWrites(system: ReadableSystem, reads: readonly string[]) {
+  const independent = reads.filter((name) => system.operations[name].references === undefined);
   /** In the order of the last updates. */
   const latest = new Map<string, { read: ReadOfUpdate; writer: string }>();
   return {
     add(update: Pick<OperationRequest, 'name' | 'arguments'>, writer: string): void {
-      for (const read of listReadsOfUpdate(operations, independent, update)) {
+      for (const read of listReadsOfUpdate(system, independent, update)) {
         const id = canonicalJson(read);
         latest.delete(id);
         latest.set(id, { read, writer });

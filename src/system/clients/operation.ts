@@ -28,8 +28,6 @@ interface OperationBase {
   feature?: string;
   /** Whether the operation changes nothing that a check reads. By default, its name decides. */
   readOnly?: boolean;
-  /** For a read: whether it shows an update best if it has the same values for the arguments that both have. */
-  takesArgumentsOfUpdates?: boolean;
   /** The arguments besides `tx` that hold the transaction ID, unless a step gives them. */
   txArguments?: readonly string[];
   /** The type of the request, if that is fixed and differs from the operation's name. */

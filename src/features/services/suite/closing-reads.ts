@@ -34,7 +34,7 @@ export function scriptClosingReads(inputs: ScriptContext, entries: readonly obje
   function listReads(update: ScriptRequest) {
     const name = operationOfRequest(update);
     const written: Arguments = Object(update.do)[name] ?? {};
-    return listReadsOfUpdate(operations, reads, { name, arguments: written }).map(
+    return listReadsOfUpdate(inputs.pilot.definition, reads, { name, arguments: written }).map(
       ({ name: read, arguments: subject }) => {
         const { users } = operations[read];
         const user = users && { [USER_ARGUMENT]: users.find((one) => one === written[USER_ARGUMENT]) ?? users[0] };
