@@ -144,12 +144,12 @@ describe('a mistake in the model leaves the verdict unknown', () => {
     expect(verdictOf(model, calls)).toContain(message);
   });
 
-  test('so does a wrong name whose value is null at first', () => {
+  test('a wrong name whose value is null at first', () => {
     const model = seatsWith({ list: ({ owners }) => ({ owner: owners[1] }) });
     expect(verdictOf(model, calls)).toMatch(/^unknown: .*returns "owner"/);
   });
 
-  test('but an optional argument is no mistake', () => {
+  test('an optional argument is no mistake', () => {
     const model: CustomModel = {
       init: () => ({}),
       partition: ({ value }) => Object(value).seat,
@@ -160,7 +160,7 @@ describe('a mistake in the model leaves the verdict unknown', () => {
     expect(verdictOf(model, [reserve('ann', true), reserve('bob', true)])).toMatch(/^fail/);
   });
 
-  test('so does a wrong name in a call that another needs', () => {
+  test('a wrong name in a call that another needs', () => {
     const model = seatsWith({
       reserve: (state, args, ...rest) => ({ ok: Object(seats.operations.reserve!(state, args, ...rest)).granted }),
     });
@@ -168,7 +168,7 @@ describe('a mistake in the model leaves the verdict unknown', () => {
     expect(verdictOf(model, race)).toMatch(/^unknown: .*returns "ok"/);
   });
 
-  test('so does a step that never changes its state', () => {
+  test('a step that never changes its state', () => {
     const model: CustomModel = { init: () => 0, step: (state, _, output) => [Object(output).granted !== false, state] };
     expect(verdictOf(model, calls)).toMatch(/^unknown: .*depended on its state/);
   });

@@ -66,7 +66,7 @@ function checkWithModel(
 ): Findings {
   const imported = callLogOf(history)?.calls;
   const calls = imported ?? readModelCalls(history, loaded.plainOperations ?? []);
-  const isRead = (name: string) => imported === undefined && !isUpdateIn(history.header.spec, { do: name });
+  const isRead = (name: string) => !isUpdateIn(history.header.spec, { do: name });
   const reads = imported === undefined ? [...new Set(calls.map(({ f }) => f))].filter(isRead) : [];
 
   function attempt(assumptions: ModelAssumptions): Findings {

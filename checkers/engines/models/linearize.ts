@@ -68,7 +68,7 @@ function showsDeadline(problem: ModelProblem): boolean {
   const withoutMoves = { ...problem, guarded: { ...guarded, variants: [guarded.plain] } };
   const result = probeModel(() => searchLevel(withoutMoves, timeless, 0.2));
   if (result?.is !== 'refuted') return false;
-  // The model may use the clock for something else, so a move must explain the difference.
+  // The model may use the clock for something else, so a move must explain the difference. A call that never ends allows every move.
   const { task, states } = result.failure;
   const endless = guarded.operationOf({ ...calls[task.operation], invoke: 0, end: -1 });
   const needsMove = (state: unknown) =>

@@ -1,3 +1,4 @@
+import { isFieldMap } from '../../../src/history/rename.js';
 import { containerKindOf } from '../../../src/support/data/data-digest.js';
 import { isJsonContainer } from '../../../src/support/exact-numbers.js';
 
@@ -10,9 +11,9 @@ export interface ReplyDifference {
   actual: unknown;
 }
 
-/** Whether a value is an object with fields, and no list, Map or Set. */
+/** Unlike JSON, a value of a model may be a Map or a Set, which has no fields. */
 export function hasFields(value: unknown): value is Fields {
-  return isJsonContainer(value) && !Array.isArray(value) && containerKindOf(value) === 'Object';
+  return isFieldMap(value) && containerKindOf(value) === 'Object';
 }
 
 /**

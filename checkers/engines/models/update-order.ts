@@ -30,7 +30,7 @@ const TOO_MANY_REFUSALS: LevelResult = {
 
 /**
  * Searches for an order of the updates that respects real time. A refusal changes nothing, so a replica may give it from an old
- * state, as it does a read. If the search fails, the refusals that may be why count as reads, and it starts again.
+ * state, as it does a read. If the search fails, the refusals that may have caused that count as reads, and it starts again.
  */
 export function orderUpdates(problem: ModelProblem, tasks: readonly ModelTask[]): UpdateOrder {
   const { guarded } = problem;
@@ -53,25 +53,32 @@ export function orderUpdates(problem: ModelProblem, tasks: readonly ModelTask[])
 
 const SAMPLED_STATES = 24;
 
-/** Lists the calls of each operation and result that had occurred by the failure, and that has changed none of the states so far. */
+/**
+ * Lists the calls that seem to be refusals, because a search may fail at another call than the refusal that has misled it.
+ * Calls with the same operation and result are alike. They are refusals if some sampled state allows one, and none changes a state.
+ */
 function listRefusals(problem: ModelProblem, updates: readonly ModelTask[], { task, seen }: ModelFailure): ModelTask[] {
   const { guarded, calls } = problem;
-  const states = [...new Set([...seen.slice(0, SAMPLED_STATES), ...seen.slice(-SAMPLED_STATES)])];
+  const states = new Set([...seen.slice(0, SAMPLED_STATES), ...seen.slice(-SAMPLED_STATES)]);
   const kindOf = ({ operation }: ModelTask) => canonicalJson([calls[operation].f, calls[operation].output]);
-  const listChanges = (op: number) =>
-    states.flatMap((state) =>
-      (probeModel(() => guarded.plain.step(state, op)) ?? []).map((next) => !isSameData(next, state)),
-    );
+  const hasEndedByFailure = ({ end }: ModelTask) => end! <= task.end!;
 
   function areRefusals(alike: readonly ModelTask[]): boolean {
-    if (!alike.some(({ end }) => end! <= task.end!)) return false;
-    const changes = [...new Set(alike.map(({ op }) => op))].flatMap(listChanges);
-    return changes.length > 0 && !changes.includes(true);
+    let isAllowed = false;
+    for (const op of new Set(alike.map((one) => one.op)))
+      for (const state of states) {
+        const results = probeModel(() => guarded.plain.step(state, op)) ?? [];
+        if (results.some((next) => !isSameData(next, state))) return false;
+        isAllowed ||= results.length > 0;
+      }
+    return isAllowed;
   }
 
   problem.allowWork(Infinity);
   const completed = updates.filter(({ end }) => end !== undefined);
-  return [...Map.groupBy(completed, kindOf).values()].filter(areRefusals).flat();
+  return [...Map.groupBy(completed, kindOf).values()]
+    .filter((alike) => alike.some(hasEndedByFailure) && areRefusals(alike))
+    .flat();
 }
 
 /** Whether some state so far gives the call its result, and is left as it is. It may be so if there are too many to try. */

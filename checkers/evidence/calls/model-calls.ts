@@ -41,7 +41,9 @@ export function readModelCalls(history: History, plainOperations: readonly strin
     replies ??= Map.groupBy(clientRepliesOf(history), (reply) => reply.operation);
     const [reply, ...others] = replies.get(operation) ?? [];
     const wasReceived = reply?.delivered >= 0 && !reply.isExtra;
-    return reply?.requests === 1 && others.length === 0 && !wasReceived ? readLostReply(history, name, reply) : UNKNOWN;
+    return reply?.requests === 1 && others.length === 0 && !wasReceived
+      ? endingOfLostReply(history, name, reply)
+      : UNKNOWN;
   }
 
   const calls: Call[] = [];
@@ -98,7 +100,7 @@ const requestProgressOf = oncePerHistory((history) => {
   return { lastSent, lastDelivered };
 });
 
-function readLostReply(history: History, name: string, reply: ObservedReply): Ending {
+function endingOfLostReply(history: History, name: string, reply: ObservedReply): Ending {
   const body = history.body(reply.row);
   const row = findErrorRow(history.header.spec, name, body);
   const completed = { outcome: 'ok', end: reply.row, isReplyLost: true } as const;
