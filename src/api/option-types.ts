@@ -95,7 +95,7 @@ export interface ExploreScenarioOptions extends CommonOptions, WholeProgramOptio
   firstSeed?: number;
   /** Start seeds until this time has passed, such as `10m`. `seeds` is then an upper limit. */
   for?: string;
-  /** The number of worker processes. The default is one per core. */
+  /** The number of worker processes. The default is one per core, or one for a short search. */
   jobs?: number;
   /** Stop at the lowest seed that fails. The default is true for a system, and false for a scenario. */
   failFast?: boolean;
@@ -141,7 +141,7 @@ export interface ConformOptions extends CommonOptions, Pick<RunOptions, 'sim' | 
   maxPairs?: number;
   /** Start no more runs after the first one that fails or cannot complete. */
   failFast?: boolean;
-  /** The number of parallel runs. The default is 1, or one per core with `sim`. It is 1 with a custom checker. */
+  /** The number of parallel runs. The default is 1, or up to one per core with `sim`. It is 1 with a custom checker. */
   jobs?: number;
   /** With `sim`, the first failure is shrunk unless this is false. */
   shrink?: boolean;

@@ -17,6 +17,7 @@ import { withAllCores } from '../support/processes/shared-core.js';
 import { NODE_LINK_FLAGS, SIMULATION_V8_FLAGS } from '../support/processes/v8-flags.js';
 import { addSecrets, listSecrets, type Secret } from '../support/secrets/redact.js';
 import { addSeenSecret, type SeenSecret, takeSeenSecrets } from '../support/secrets/seen-secrets.js';
+import { waitUntilWorkersPay } from './further-workers.js';
 import type { PortableScenario } from './open-system.js';
 
 /** A scenario, and the digest of its run in the programs' own processes. A worker must reproduce it before it hosts them. */
@@ -35,6 +36,8 @@ export interface WorkerPoolOptions<Task, TaskResult, Interim = TaskResult> {
   entry: string;
   /** Number of worker processes. Defaults to one per core. */
   jobs?: number;
+  /** How many runs have not begun. With this, `jobs` is only a limit, and a short job gets one worker. */
+  countRunsLeft?: (() => number) | undefined;
   /** Whether the workers may host Node.js programs. */
   isHosting?: boolean;
   /** Whether tasks may run in real time. If this process dies, their workers are left to stop what they have started. */
@@ -287,12 +290,28 @@ export async function runWorkerPool<Task extends object, TaskResult, Interim = T
 
   signal?.addEventListener('abort', interrupt);
   try {
-    await Promise.all(Array.from({ length: options.jobs ?? availableParallelism() }, runSlot));
+    await runSlots(runSlot, options, kind);
   } finally {
     isClosed = true;
     signal?.removeEventListener('abort', interrupt);
     killAll('SIGKILL');
   }
+}
+
+/** Runs one slot for each job. Spare workers are ready, so only the slots beyond them and the first may have to wait. */
+async function runSlots(
+  runSlot: () => Promise<void>,
+  { jobs = availableParallelism(), countRunsLeft }: Pick<WorkerPoolOptions<unknown, unknown>, 'jobs' | 'countRunsLeft'>,
+  kind: string,
+): Promise<void> {
+  const start = (count: number) => Promise.all(Array.from({ length: count }, runSlot));
+  const ready = Math.max(1, [...spares.values()].filter((one) => one === kind).length);
+  if (countRunsLeft === undefined || ready >= jobs) return void (await start(jobs));
+  const ended = new AbortController();
+  await Promise.all([
+    start(ready).finally(() => ended.abort()),
+    waitUntilWorkersPay(countRunsLeft, ended.signal).then(() => ended.signal.aborted || start(jobs - ready)),
+  ]);
 }
 
 /** Built-in nodes need no temporary folder, so a search must work without one. */

@@ -58,7 +58,11 @@ const CORE_OPTIONS = {
     value: VALUES.text,
   },
   seed: { flag: '--seed <N>', help: 'the seed for all random choices (default: 1)', value: VALUES.natural },
-  jobs: { flag: '--jobs <N>', help: 'the number of worker processes (default: one per core)', value: VALUES.jobs },
+  jobs: {
+    flag: '--jobs <N>',
+    help: 'the number of worker processes (default: up to one per core)',
+    value: VALUES.jobs,
+  },
   out: {
     flag: '--out <dir>',
     help: 'the directory in which each run gets a subdirectory for its history, verdict and node logs',

@@ -33,6 +33,7 @@ export async function runInWorkers(sink: RunSink, jobs: number, context: AppCont
   const unfinished = new Set<number>();
   const histories = new Map<number, string>();
   const progress = context.openProgress();
+  const countRunsLeft = () => tasks.length - sink.countFinished() - unfinished.size;
   const showCount = () => progress.show('scenarios', `${sink.countFinished()} of ${tasks.length} done`);
 
   function takeTask(): WorkerRunTask | undefined {
@@ -67,6 +68,7 @@ export async function runInWorkers(sink: RunSink, jobs: number, context: AppCont
     await runWorkerPool<WorkerRunTask, WorkerRunResult, WorkerNews>({
       entry: 'src/app/run/run-worker.ts',
       jobs,
+      countRunsLeft: areSimulated && tasks[0]!.request.jobs === undefined ? countRunsLeft : undefined,
       signal,
       killSignal: 'SIGINT',
       isRealTime: !areSimulated,

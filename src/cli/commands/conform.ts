@@ -73,7 +73,7 @@ export const addConformCommand: AddCommand = (program, console, finish) => {
     'failFast',
     declareOption(
       'jobs',
-      'the number of parallel runs (default: one per core with --sim, two per core for a service in real time, and otherwise 1)',
+      'the number of parallel runs (default: up to one per core with --sim, two per core for a service in real time, and otherwise 1)',
       '--jobs <n>',
     ),
     declareOption('shrink', 'with --sim, do not shrink the first failure', '--no-shrink'),

@@ -40,7 +40,7 @@ export interface ExploreOptions {
   seeds: number;
   /** No seed starts after this time, and `seeds` is only an upper bound. Seeds that have started still finish. */
   durationMs?: number | undefined;
-  /** Number of worker processes. Defaults to one per core. */
+  /** Number of worker processes. Defaults to one per core, or one for a short search. */
   jobs?: number;
   /** What a run must show in order to pass, regardless of the scenario. */
   requirements?: Omit<CheckOverrides, 'checkers'>;

@@ -58,6 +58,7 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
   await runWorkerPool<ExploreTask, SeedBatchResult | InterruptedTask, SeedBatchResult>({
     entry: 'src/features/search/explore/worker.ts',
     jobs,
+    countRunsLeft: options.jobs === undefined ? () => seeds - assigned : undefined,
     isHosting: hosting !== undefined,
     signal: signal === undefined ? stopper.signal : AbortSignal.any([signal, stopper.signal]),
     stopsSimulations: () => signal?.aborted === true && options.onInterruptedRun !== undefined,

@@ -1,0 +1,40 @@
+import { waitUntilWorkersPay } from './further-workers.js';
+
+/** Simulates a job whose runs take these CPU times. Returns how many are left when further workers start, or 0 if none do. */
+async function countLeftAtStart(costs: number[]) {
+  const ended = new AbortController();
+  const begins = costs.map((_, i) => costs.slice(0, i).reduce((sum, ms) => sum + ms, 0));
+  let cpuMs = 0;
+  const countRunsLeft = () => begins.filter((begin) => begin > cpuMs).length;
+  await waitUntilWorkersPay(countRunsLeft, ended.signal, (limitMs) => {
+    const end = cpuMs + limitMs;
+    return () => {
+      cpuMs += 1500;
+      if (countRunsLeft() === 0) ended.abort();
+      return cpuMs >= end;
+    };
+  });
+  return countRunsLeft();
+}
+
+const runs = (count: number, ms: number) => Array<number>(count).fill(ms);
+
+test('a short job gets one worker, although its first runs are slow', async () => {
+  expect(await countLeftAtStart([1400, 1800, ...runs(60, 100)])).toBe(0);
+});
+
+test('a job of many runs gets all workers at once', async () => {
+  expect(await countLeftAtStart(runs(1000, 10))).toBe(999);
+});
+
+test('a long job gets further workers after one measurement', async () => {
+  expect(await countLeftAtStart(runs(100, 300))).toBe(89);
+});
+
+test('a job of a few costly runs gets further workers during the first', async () => {
+  expect(await countLeftAtStart(runs(3, 20_000))).toBe(2);
+});
+
+test('a job whose runs become costly gets further workers then', async () => {
+  expect(await countLeftAtStart([...runs(40, 100), ...runs(20, 1500)])).toBeGreaterThan(15);
+});

@@ -1,0 +1,39 @@
+/**
+ * A new worker spends seconds on loading and optimizing code that the first one has ready, so a short job ends no sooner with two.
+ * The work that is left is estimated from the latest runs, in CPU time, so that a busy machine does not inflate it.
+ */
+
+import { setTimeout } from 'node:timers/promises';
+import { createCpuBudget } from '../support/processes/hang-detector.js';
+
+/** Further workers pay if the remaining runs would take one worker longer than this. */
+const BREAK_EVEN_MS = 10_000;
+/** Up to this many runs may be a short job. */
+const MAX_SHORT_RUNS = 500;
+/** A worker's first runs include its start, so they predict nothing, unless they take longer than any start. */
+const WARM_UP = { runs: 2, maxMs: 5000 };
+const MEASURED_MS = 1500;
+const POLL_MS = 50;
+
+/** Resolves once further workers would pay, or when `signal` is aborted. */
+export async function waitUntilWorkersPay(
+  countRunsLeft: () => number,
+  signal: AbortSignal,
+  createBudget: (limitMs: number) => () => boolean = createCpuBudget,
+): Promise<void> {
+  /** Returns how many runs begin until `limitMs` of CPU time are spent, or until there are enough. */
+  async function countRunsWithin(limitMs: number, enough = Infinity): Promise<number> {
+    const before = countRunsLeft();
+    const isSpent = createBudget(limitMs);
+    while (!signal.aborted && before - countRunsLeft() < enough && !isSpent())
+      await setTimeout(POLL_MS, undefined, { signal }).catch(() => {});
+    return before - countRunsLeft();
+  }
+
+  if (countRunsLeft() > MAX_SHORT_RUNS) return;
+  if ((await countRunsWithin(WARM_UP.maxMs, WARM_UP.runs)) < WARM_UP.runs) return;
+  while (!signal.aborted) {
+    const runs = await countRunsWithin(MEASURED_MS);
+    if (countRunsLeft() * MEASURED_MS > BREAK_EVEN_MS * Math.max(1, runs)) return;
+  }
+}
