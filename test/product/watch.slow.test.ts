@@ -4,9 +4,11 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import { discardPooledProcesses } from '../../src/features/simulators/lockstep/pool.js';
 import { isGroupAlive } from '../../src/support/processes/process-groups.js';
 import { killCliProcesses, startCliProcess } from '../support/cli/cli-process.js';
 import { openPseudoTerminal, testInTerminal } from '../support/cli/pseudo-terminal.js';
+import { runCli } from '../support/cli/run-cli.js';
 
 const root = mkdtempSync(join(tmpdir(), 'watch-'));
 afterAll(() => {
@@ -41,7 +43,17 @@ function createProject(bug: string) {
   for (const count of [1, 2])
     write(`tests/size-${count}.yaml`, `system: ../system.yaml\nnodes: {count: ${count}}\nworkload: {operations: 4}\n`);
   const start = (...args: string[]) => startCliProcess(args, { cwd });
-  return { cwd, write, start, run: (...args: string[]) => start(...args).ended };
+  async function run(...args: string[]) {
+    const previous = process.cwd();
+    process.chdir(cwd);
+    try {
+      return await runCli(args);
+    } finally {
+      discardPooledProcesses();
+      process.chdir(previous);
+    }
+  }
+  return { cwd, write, start, run };
 }
 
 /** Returns a function that waits for the end of the next round, and returns what was printed since its last call. */
@@ -60,8 +72,9 @@ function followRounds({ child, waitFor }: ReturnType<typeof startCliProcess>) {
 }
 
 test('run --last-failed repeats the failed scenario with its seed, and says that it is partial', async () => {
-  const { write, run } = createProject(bugWith(2));
-  expect((await run('run', 'tests', ...SIMULATED, '--seed', '77')).code).toBe(1);
+  const { write, start, run } = createProject(bugWith(2));
+  // The record of this failure must outlive its process.
+  expect((await start('run', 'tests', ...SIMULATED, '--seed', '77').ended).code).toBe(1);
   const json = await run('run', 'tests', ...SIMULATED, '--last-failed', '--json');
   expect(JSON.parse(json.out)).toMatchObject({ runs: [{ seed: 77 }], notRun: ['size-1.yaml'] });
   write('../shared/bug.mjs', CORRECT);

@@ -4,6 +4,8 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import { runCli } from '../../../test/support/cli/run-cli.js';
+import { discardPooledProcesses } from '../../features/simulators/lockstep/pool.js';
 import { compiledEntry } from '../../support/package-root.js';
 
 const root = mkdtempSync(join(tmpdir(), 'run-in-workers-'));
@@ -11,6 +13,7 @@ afterAll(() => rmSync(root, { recursive: true }));
 
 const SECRET = 'c0rrect-h0rse-battery';
 const FILES = [1, 2, 3, 4, 5, 6].map((number) => `${number}.yaml`);
+const FLAGS = ['--sim', '--node', 'node node.mjs', '--out', 'out'];
 
 /**
  * Writes an echo node and six scenarios. The node executes `statement` before each echo of the third scenario, which is the
@@ -41,22 +44,28 @@ function createProject(statement: string): string {
 
 function startRun(folder: string, args: readonly string[], stepLimit = 100) {
   const env = { ...process.env, TOUCHSTONE_STEP_LIMIT: `${stepLimit}`, MY_TOKEN: SECRET, TEST_PROJECT: folder };
-  const command = [
-    compiledEntry('src/cli/main.ts'),
-    'run',
-    ...args,
-    '--sim',
-    '--node',
-    'node node.mjs',
-    '--out',
-    'out',
-  ];
+  const command = [compiledEntry('src/cli/main.ts'), 'run', ...args, ...FLAGS];
   const child = spawn(process.execPath, command, { cwd: folder, env, stdio: ['ignore', 'pipe', 'pipe'] });
   const run = { child, out: '', err: '', code: once(child, 'close').then(([code]) => code) };
   child.stdout.on('data', (text) => (run.out += text));
   child.stderr.on('data', (text) => (run.err += text));
   return run;
 }
+
+/** Returns the exit code. The command's nodes and workers are still separate processes. */
+async function runInThisProcess(folder: string, args: readonly string[]): Promise<number> {
+  const previous = process.cwd();
+  process.chdir(folder);
+  try {
+    return (await runCli(['run', ...args, ...FLAGS])).code;
+  } finally {
+    discardPooledProcesses();
+    process.chdir(previous);
+  }
+}
+
+/** Only such a run gets the secret, because a process remembers the secrets of its earlier runs. */
+const runInNewProcess = (folder: string, args: readonly string[]) => startRun(folder, args).code;
 
 /** Returns the saved files of the third scenario, without its duration. */
 function readThirdRun(folder: string): Record<string, string> {
@@ -70,21 +79,31 @@ test.each([
   ['does not host a few runs', FILES.slice(0, 3), false],
 ])('%s', async (_, files, isHosted) => {
   const folder = createProject("console.error('hosted:', isHosted());");
-  expect(await startRun(folder, files).code).toBe(0);
+  expect(await runInThisProcess(folder, files)).toBe(0);
   expect(Object.values(readThirdRun(folder)).join()).toContain(`hosted: ${isHosted}`);
 });
 
 test.each([
-  ['logs a secret and a stack trace', "console.error('it is', process.env.MY_TOKEN, new Error('harmless'));", 0],
-  ['cannot be hosted', 'if ((globalThis.me ??= dest) !== dest) console.error(); process.chdir(".");', 0],
-  ['fails only when hosted', 'if (isHosted()) echo = 0;', 0],
-  ['kills its process', 'process.reallyExit(9);', 1],
-])('a node that %s leaves the same files as in a single run', async (_, statement, code) => {
+  [
+    'logs a secret and a stack trace',
+    "console.error('it is', process.env.MY_TOKEN, new Error('harmless'));",
+    0,
+    runInNewProcess,
+  ],
+  [
+    'cannot be hosted',
+    'if ((globalThis.me ??= dest) !== dest) console.error(); process.chdir(".");',
+    0,
+    runInThisProcess,
+  ],
+  ['fails only when hosted', 'if (isHosted()) echo = 0;', 0, runInThisProcess],
+  ['kills its process', 'process.reallyExit(9);', 1, runInThisProcess],
+])('a node that %s leaves the same files as in a single run', async (_, statement, code, run) => {
   const folder = createProject(statement);
-  expect(await startRun(folder, ['3.yaml']).code).toBe(code);
+  expect(await run(folder, ['3.yaml'])).toBe(code);
   const alone = readThirdRun(folder);
   rmSync(join(folder, 'out'), { recursive: true });
-  expect(await startRun(folder, FILES).code).toBe(code);
+  expect(await run(folder, FILES)).toBe(code);
   expect(readThirdRun(folder)).toEqual(alone);
   expect(JSON.stringify(alone)).not.toContain(SECRET);
   expect(readdirSync(join(folder, 'out')).filter((name) => name.includes('seed'))).toHaveLength(FILES.length);

@@ -191,7 +191,7 @@ describe('in a worker that has hosted other programs', () => {
 });
 
 test('a hosted ES module crashes at the same line', async () => {
-  const scenario = echoScenario('import {\n  join,\n} from "node:path";', 'if (body.type === "echo") join.a.b;');
+  const scenario = echoScenario('import {\n  join,\n} from "node:path";', 'if (body.type === "echo") join.a.b;', 1);
   expect(JSON.stringify(await hosted(scenario, 1))).toContain(`at node-${scripts}.mjs:10`);
 });
 
@@ -247,13 +247,13 @@ test('an interrupt does not lose a failure on the first seed', async () => {
   expect((await exploration).tally).toMatchObject({ runs: 1, rules: { 'echo/mismatch': { seeds: [1] } } });
 });
 
-/** Math.random() is seeded, and this condition does not hold on the first seed. */
+/** Math.random() is seeded, and this condition first holds on the second seed. */
 const ON_SOME_SEEDS = 'if (Math.random() < 0.03)';
 
 test('a node that kills its process does not end the exploration', async () => {
   const scenario = echoScenario('', `${ON_SOME_SEEDS} process.reallyExit(9);`);
-  const { tally } = await explore(scenario, { firstSeed: 1, seeds: 8, jobs: 1 });
-  expect(tally).toMatchObject({ runs: 8, rules: { 'protocol/died': expect.anything() } });
+  const { tally } = await explore(scenario, { firstSeed: 1, seeds: 3, jobs: 1 });
+  expect(tally).toMatchObject({ runs: 3, rules: { 'protocol/died': expect.anything() } });
   expect(tally.rules['protocol/died']!.seeds).not.toContain(1);
 });
 

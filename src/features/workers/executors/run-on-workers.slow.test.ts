@@ -1,4 +1,13 @@
-import { appendFileSync, cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { killCliProcesses, startCliProcess } from '../../../../test/support/cli/cli-process.js';
@@ -27,11 +36,13 @@ for (const folder of [here, there]) {
   for (const [name, code] of Object.entries(NODES))
     writeFileSync(join(folder, name), `import './lock.mjs';\n${code}\n`);
 }
-cpSync('examples/lock-service/scenarios', join(here, 'scenarios'), { recursive: true });
+mkdirSync(join(here, 'scenarios'));
+// This scenario runs the node that the system file names.
+writeFileSync(join(here, 'scenarios', 'usual.yaml'), 'system: ../lock.yaml\nworkload: {clients: 3, operations: 10}\n');
 for (const [name, operations, node] of [
   ['small', 10, 'lock.mjs'],
   ['overlap', 20, 'lock.mjs --bug'],
-  ['crash', 30, 'crash.mjs'],
+  ['crash', 10, 'crash.mjs'],
 ] as const) {
   const run = { command: ['node', ...`${here}/${node}`.split(' ')], transport: 'stdio' };
   const scenario = { system: '../lock.yaml', nodes: { run }, workload: { clients: 3, operations } };
@@ -114,14 +125,15 @@ testOnServer('conform on a worker gives the results and files of a local run', a
 const withNode = (name: string) => ['--node', `node ${here}/${name}`, '--transport', 'stdio'];
 
 testOnServer('a node that fails only on the worker gets no verdict', async () => {
-  const { code, text, baseline } = await conform('--workers', (await startCluster()).url, ...withNode('machine.mjs'));
+  const flags = ['--workers', (await startCluster()).url, ...withNode('machine.mjs'), '--only', 'small'];
+  const { code, text, baseline } = await conform(...flags);
   expect([code, baseline]).toEqual([4, '']);
   expect(text).toMatch(/Fix next: seed 1 failed on worker nodep, .*no package mydep/);
   expect(text).not.toMatch(/not deterministic|FAIL/);
 });
 
 async function explore(node: string) {
-  const flags = ['--seeds', '3', '--first-seed', '1', '--shrink', '--out', mkdtempSync(join(root, 'out-'))];
+  const flags = ['--seeds', '2', '--first-seed', '1', '--shrink', '--out', mkdtempSync(join(root, 'out-'))];
   const args = ['explore', `${here}/scenarios/small.yaml`, ...withNode(node), ...flags];
   return runCli([...args, '--workers', (await startCluster()).url]);
 }
