@@ -308,10 +308,11 @@ async function runSlots(
   const ready = Math.max(1, [...spares.values()].filter((one) => one === kind).length);
   if (countRunsLeft === undefined || ready >= jobs) return void (await start(jobs));
   const ended = new AbortController();
-  await Promise.all([
-    start(ready).finally(() => ended.abort()),
-    waitUntilWorkersPay(countRunsLeft, ended.signal).then(() => ended.signal.aborted || start(jobs - ready)),
-  ]);
+  const startFurther = async (): Promise<void> => {
+    await waitUntilWorkersPay(countRunsLeft, ended.signal);
+    if (!ended.signal.aborted) await start(jobs - ready);
+  };
+  await Promise.all([start(ready).finally(() => ended.abort()), startFurther()]);
 }
 
 /** Built-in nodes need no temporary folder, so a search must work without one. */
