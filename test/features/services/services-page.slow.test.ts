@@ -98,8 +98,8 @@ testService('the commands without rules find the race, and keep it', async () =>
   // One run also stands for the README's command, and for the one that only adds flags for files.
   expect(SAVE.line).toContain(CONFORM.line);
   const abridged = [...CONFORM.abridged, ...README_COMMANDS[0].abridged];
-  await runCommands([shortenCommand(PAGE, { ...CONFORM, line: SAVE.line, abridged })], project, inThisProcess);
-  await withoutRepetitions(() => runCommands([RUN_SAVED], project, inThisProcess));
+  const conform = shortenCommand(PAGE, { ...CONFORM, line: SAVE.line, abridged });
+  await withoutRepetitions(() => runCommands([conform, RUN_SAVED], project, inThisProcess));
 });
 
 testService('the commands with rules find it too, and open its database', async () => {

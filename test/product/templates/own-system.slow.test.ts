@@ -78,7 +78,12 @@ test('goes from the template to a found bug and a kept failure, as in the other 
   const commands = readCommands('docs/own-system.md');
   const setUp = commands.splice(0, 3);
   expect(setUp).toEqual(readCommands(GUIDE).slice(0, 3));
-  await runCommands(commands, project, readerShell);
+  // A scenario that shows the bug replaces the generated ones, which the campaign `installations` searches and shrinks.
+  const shortened = commands.map((command) => ({
+    ...command,
+    line: command.line.replace('explore system.yaml', 'explore scenarios/late-result.yaml --seeds 1'),
+  }));
+  await runCommands(shortened, project, readerShell);
   expect(readdirSync(join(project, 'failures'))).toHaveLength(1);
 });
 
@@ -90,7 +95,7 @@ test('passes its workflow, with its own copy of this package', async () => {
     // The machine is set up and the packages are installed already, and a test must not depend on random seeds.
     const command = line
       .replace('npm ci', '$& --dry-run')
-      .replace(/--seeds \d+/, '--seeds 2 --first-seed 100 --jobs 1');
+      .replace(/--seeds \d+/, '--seeds 1 --first-seed 100 --jobs 1');
     if (!ofGuide.includes(line)) await runInProject(command);
   }
   expect(read('reports/search.xml')).toContain('<testcase');

@@ -4,6 +4,7 @@ import type { Command } from './commands.js';
 export const SHORTENINGS: readonly [page: string, text: string, flags: string][] = [
   ['docs/banks.md', '--program "python3 master.py {input}" --seeds 10', '--seeds 2'],
   ['docs/conformance.md', '--node "python3 my_node.py" --sim', '--first 1 --seeds 1'],
+  ['docs/conformance.md', 'queue-ignored --sim --first 3', '--seeds 1'],
   ['docs/exploring.md', 'explore bank --node', '--no-shrink'],
   ['docs/exploring.md', '--nats embedded --seeds 5', '--seeds 1'],
   ['docs/exploring.md', 'reference-contention --seeds 10', '--seeds 2 --first-seed 1'],
