@@ -25,6 +25,3 @@ function limited(work: Work, limitMs: number): () => Promise<unknown> {
     }
   };
 }
-
-// Make stack traces point to the TypeScript sources.
-process.setSourceMapsEnabled(true);
