@@ -1,6 +1,6 @@
 /** `conform` on systems that have no scenario file. */
 
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { RequirementResult } from '../../../src/report/requirements.js';
@@ -13,11 +13,11 @@ const folder = mkdtempSync(join(tmpdir(), 'touchstone-edges-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 cpSync(join(PACKAGE_ROOT, 'test/product/edges/testdata'), folder, { recursive: true });
 const SYSTEM = join(folder, 'system.yaml');
+const FLAGS = ['--sim', '--jobs', '1', '--seeds', '1', '--no-shrink', '--out', join(folder, 'runs')];
 
 /** Returns the exit code, and the requirements that did not pass. */
 async function conform(system: string, ...flags: string[]) {
-  const args = ['conform', system, '--sim', '--jobs', '1', '--no-shrink', '--json', '--out', join(folder, 'runs')];
-  const { code, out, err } = await runCli([...args, '--seeds', '1', ...flags]);
+  const { code, out, err } = await runCli(['conform', system, ...FLAGS, '--json', ...flags]);
   if (out === '') throw new Error(err);
   const requirements: RequirementResult[] = JSON.parse(out).conformance.requirements;
   return {
@@ -26,7 +26,8 @@ async function conform(system: string, ...flags: string[]) {
   };
 }
 
-const withBug = (bug: string) => ['--node', `node ${join(folder, 'notes.mjs')} ${bug}`];
+/** All bugs have the same command, so a test reuses the processes of the one before it. */
+const withBug = (bug: string) => ['--config', `bug=${bug}`];
 
 test('a correct node passes every edge case, also if its folder is named', async () => {
   // With `--first`, no search follows.
@@ -103,6 +104,7 @@ test('a rule sees the code of its own error, and none after a timeout', async ()
 test('a short scenario need not exercise every check, but the suite must', async () => {
   const own = join(folder, 'short');
   cpSync(join(PACKAGE_ROOT, 'test/product/edges/testdata'), own, { recursive: true });
+  appendFileSync(join(own, 'system.yaml'), 'nodeCounts: [1]\n');
   mkdirSync(join(own, 'scenarios'));
   const scenario = join(own, 'scenarios', 'one.yaml');
   writeFileSync(scenario, 'system: ../system.yaml\nsteps: [{note: {element: 1}}]\n');
@@ -110,7 +112,8 @@ test('a short scenario need not exercise every check, but the suite must', async
     "export const always = { 'nothing is deleted': ({ type }) => { if (type === 'delete') throw new Error(); } };";
   writeFileSync(join(own, 'once.mjs'), idle);
   expect((await runCli(['run', scenario, '--sim', '--out', join(own, 'runs')])).code).toBe(0);
-  expect((await conform(join(own, 'system.yaml'), '--first', '99')).code).toBe(3);
+  const suite = await runCli(['conform', own, ...FLAGS, '--first', '99']);
+  expect(suite).toMatchObject({ code: 3, out: expect.stringContaining('nothing is deleted') });
 });
 
 describe('a ledger without evidence, which reads one account at a time', () => {

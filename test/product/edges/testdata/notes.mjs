@@ -1,9 +1,9 @@
-// A list of notes, which n1 keeps. The argument plants a bug that only one kind of edge case shows.
+// A list of notes, which n1 keeps. `bug` in the configuration plants a bug that only one kind of edge case shows.
 import { createInterface } from 'node:readline';
 
-const bug = process.argv[2];
 const done = new Set();
 const notes = [];
+let bug;
 let self;
 let nodes;
 let served = 0;
@@ -32,6 +32,7 @@ createInterface({ input: process.stdin }).on('line', (line) => {
   const reply = (client, request, fields) => send(client, { ...fields, in_reply_to: request.msg_id });
   if (body.type === 'init') {
     ({ node_id: self, node_ids: nodes } = body);
+    ({ bug } = body.config);
     return reply(src, body, { type: 'init_ok' });
   }
   if (body.type === 'forward') return reply(body.client, body.request, execute(body.request));
