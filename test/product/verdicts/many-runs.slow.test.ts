@@ -7,6 +7,7 @@ import { run } from '../../../src/api/run.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { addSecrets, resetSecrets } from '../../../src/support/secrets/redact.js';
 import { runCli } from '../../support/cli/run-cli.js';
+import { useSharedWorkers } from '../../support/shared-workers.js';
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'many-runs-')));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -34,6 +35,8 @@ function openProject(name: string, stage?: string) {
 }
 
 describe('a suite', () => {
+  useSharedWorkers();
+
   test('passes like a search if a rule is idle on a few seeds', async () => {
     const { touchstone } = openProject('many-runs/rare');
     const search = await touchstone('explore ./scenarios/rare-reset.yaml --seeds 10 --first-seed 1 --jobs 1');
@@ -53,6 +56,8 @@ describe('a suite', () => {
 });
 
 describe('a kept failure', () => {
+  useSharedWorkers();
+
   test.each([
     ['kept-failures', 'buggy', 'shrunk', 'rules/no-seat-is-booked-twice'],
     ['kept-failures', 'buggy', 'whole', 'rules/no-seat-is-booked-twice'],
@@ -62,7 +67,7 @@ describe('a kept failure', () => {
     ['crash-names', 'one-bug', 'failures-from-ci', 'protocol/died'],
   ])('of revision 5 still shows its bug: %s, %s, %s', async (project, stage, file, rule) => {
     const { touchstone } = openProject(project, stage);
-    expect(await touchstone(`run ./${file}`)).toMatchObject({ code: 1, out: expect.stringContaining(rule) });
+    expect(await touchstone(`run ./${file} --jobs 1`)).toMatchObject({ code: 1, out: expect.stringContaining(rule) });
   });
 
   test.each([
@@ -72,7 +77,7 @@ describe('a kept failure', () => {
     ['buggy', 'edited-shrunk.yaml', 3, 'never fired'],
   ])('with a %s node, %s gives %i, and so does its history', async (stage, file, expected, reason) => {
     const { runJson } = openProject('kept-failures', stage);
-    const { code, history, obligations, because } = await runJson(`run ./${file}`);
+    const { code, history, obligations, because } = await runJson(`run ./${file} --jobs 1`);
     const checked = await runJson(`check ${history} --system ./system.yaml`);
     expect([code, checked.code]).toEqual([expected, expected]);
     expect(JSON.stringify([because, obligations])).toContain(reason);
@@ -89,7 +94,7 @@ describe('a kept failure', () => {
   test('passes if a few nearby pauses outlast the timeout of a step that expects success', async () => {
     const { runJson, edit } = openProject('kept-failures', 'fixed');
     edit('whole/failure.yaml', '400ms', '900ms');
-    const { code, remarks } = await runJson('run ./whole');
+    const { code, remarks } = await runJson('run ./whole --jobs 1');
     expect([code, remarks[0]]).toEqual([0, expect.stringContaining('missed an expectation')]);
   });
 
@@ -98,7 +103,10 @@ describe('a kept failure', () => {
     edit('seats.mjs', "{ type: 'book_ok' }", "{ type: 'book_ok', isLate: Date.now() - start > 800 }");
     edit('seats.mjs', 'let self;', 'let self; const start = Date.now();');
     edit('whole/failure.yaml', 'expect: ok', 'expect: {isLate: false}');
-    expect(await runJson('run ./whole')).toMatchObject({ code: 3, because: expect.stringContaining('isLate') });
+    expect(await runJson('run ./whole --jobs 1')).toMatchObject({
+      code: 3,
+      because: expect.stringContaining('isLate'),
+    });
   });
 
   test('the faults of a shrunk file are optional until the user edits them', async () => {
@@ -119,7 +127,8 @@ describe('a kept failure', () => {
 });
 
 describe('secrets', () => {
-  const SEARCH = 'explore ./load.yaml --first-seed 1 --jobs 1';
+  // Seed 2 meets the second bug if the node has it, seed 3 meets the first, and seed 4 neither.
+  const SEARCH = 'explore ./load.yaml --first-seed 2 --seeds 3 --jobs 1';
   // A longer phrase may be a passphrase. The history has a placeholder for it, which changes the name of a crash that quotes it.
   const WORDS = ['postgres', 'redis', 'connection', 'closed', 'Error', 'handle', 'died', 'is closed'];
 
@@ -131,15 +140,15 @@ describe('secrets', () => {
   test.each(CASES)('never change the exit code of a search with %s and --known %s', async (stage, known, expected) => {
     const { touchstone } = openProject('crash-names', stage);
     addSecrets(WORDS.map((value) => ({ name: 'DB_PASSWORD', value, isWithheld: true })));
-    expect((await touchstone(`${SEARCH} --seeds 12 --no-shrink --known ./${known}`)).code).toBe(expected);
+    expect((await touchstone(`${SEARCH} --no-shrink --known ./${known}`)).code).toBe(expected);
   });
 
   test('in the name of a crash stay out of reports, kept files and shards', async () => {
     const { touchstone, find, read } = openProject('crash-names');
     addSecrets([{ name: 'DB_PASSWORD', value: 'postgres', isWithheld: true }]);
     const results = [
-      await touchstone(`${SEARCH} --seeds 12 --save-failures ./kept --json --junit ./runs/j.xml`),
-      await touchstone(`${SEARCH} --seeds 12 --known ./kept --shard 1/1 --json`),
+      await touchstone(`${SEARCH} --save-failures ./kept --json --junit ./runs/j.xml`),
+      await touchstone(`${SEARCH} --known ./kept --shard 1/1 --json`),
       await touchstone('explore ./load.yaml --merge ./runs --known ./kept --json'),
       await touchstone('run ./kept --json --html ./runs/r.html'),
     ];
@@ -148,6 +157,6 @@ describe('secrets', () => {
     expect(files.filter((file) => /postgres\b/.test(file + read(file)))).toEqual([]);
     expect(JSON.stringify(results).match(/.{60}postgres/g)).toBeNull();
     resetSecrets();
-    expect((await touchstone(`${SEARCH} --seeds 12 --known ./kept`)).code).toBe(0);
+    expect((await touchstone(`${SEARCH} --known ./kept`)).code).toBe(0);
   });
 });
