@@ -20,8 +20,8 @@ async function invoke(node: string, ...args: string[]) {
   return JSON.parse(result.out);
 }
 
-const explore = (system: string, node: string, seeds: number, ...flags: string[]) =>
-  invoke(node, 'explore', dataFile(system), '--first-seed', '1', '--seeds', String(seeds), '--jobs', '1', ...flags);
+const explore = (system: string, node: string, seed: number, ...flags: string[]) =>
+  invoke(node, 'explore', dataFile(system), '--first-seed', String(seed), '--seeds', '1', '--jobs', '1', ...flags);
 
 const run = async (file: string, node: string) => (await invoke(node, 'run', file, '--sim')).runs[0];
 
@@ -50,7 +50,8 @@ test('without a calm phase, a run whose updates never succeed again is undecided
 });
 
 test('a failure to recover shrinks to a scenario that fails until the node is fixed', async () => {
-  const { shrunk } = await explore('ids.yaml', 'ids.cjs silent', 50);
+  // This seed restarts the node.
+  const { shrunk } = await explore('ids.yaml', 'ids.cjs silent', 2, '--nodes', '1');
   const [{ path: file }] = shrunk;
   expect(readFileSync(file, 'utf8')).toContain('steps:');
   expect((await run(file, 'ids.cjs silent')).because).toContain('progress/unrecovered');
@@ -58,11 +59,11 @@ test('a failure to recover shrinks to a scenario that fails until the node is fi
 });
 
 test('a search finds a node that stops serving after a few requests', async () => {
-  const { violated } = await explore('ids.yaml', 'ids.cjs leak', 200, '--no-shrink');
+  const { violated } = await explore('ids.yaml', 'ids.cjs leak', 1, '--nodes', '1', '--no-shrink');
   expect(violated).toMatchObject([{ rule: 'progress/unrecovered' }]);
 });
 
 test('a search waits for a queue whose lease lasts a minute', async () => {
   // On this seed, a partition drops leases, so their jobs are done only after a minute.
-  expect(await explore('jobs-done.yaml', 'jobs.cjs 60000', 1, '--first-seed', '2')).toMatchObject({ passed: 1 });
+  expect(await explore('jobs-done.yaml', 'jobs.cjs 60000', 2)).toMatchObject({ passed: 1 });
 });

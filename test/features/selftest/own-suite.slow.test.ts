@@ -13,16 +13,15 @@ const read = (name: string) => readFileSync(pathOf(name), 'utf8');
 const OPTIONS = ['--seeds', '1', '--out', pathOf('runs')];
 
 const NODE = `import { serve } from 'touchstone/node';
-serve((node, { bug }) => {
+serve((node, { bug, isSearch }) => {
   let seen = 0;
-  // No edge case has five nodes, so only the search finds the bug "late".
-  const hasFiveNodes = node.peers.length === 4;
   return {
     double(request) {
       const { n } = request.body;
       if (!Number.isInteger(n)) return node.reply(request, { type: 'error', code: 12, text: 'n is no integer' });
       if (bug === 'dies' && n === 2) process.exit(1);
-      node.record('assert', { name: 'stays calm', ok: !(bug === 'late' && hasFiveNodes && ++seen > 1) });
+      // Only generated scenarios vary settings, so only the search finds the bug "late".
+      node.record('assert', { name: 'stays calm', ok: !(bug === 'late' && isSearch && ++seen > 1) });
       const unit = bug === 'rude' ? 'none' : 'cents';
       node.reply(request, { type: 'double_ok', value: bug === 'triples' ? 3 * n : 2 * n, unit });
     },
@@ -56,7 +55,9 @@ function writeSystem(name: string, mutants: string[], { specification = SPECIFIC
     pathOf(`${name}/system.yaml`),
     `name: doubler
 node: {command: [node, ../node.mjs], transport: stdio}
-config: {bug: ${bug}}
+nodeCounts: [1]
+config: {bug: ${bug}, isSearch: false}
+vary: {isSearch: [true]}
 operations:
   double: {args: {n: {int: [3, 9]}}, readOnly: true}
 checks: [invariants]
@@ -91,7 +92,7 @@ test('selftest kills mutants by scenario and by search, names what a draft lacks
   expect(out + err).toMatch(/^idle +SURVIVED/m);
   expect(out).toMatch(/^dies +killed +two +no-exit/m);
   expect(out).toMatch(/^triples +killed +two +doubles, not no-exit/m);
-  expect(out).toMatch(/^late +killed/m);
+  expect(out).toMatch(/^late +killed +the generated search/m);
   expect(out).toMatch(/^absent +UNDECIDED/m);
   expect(oneLine(out)).toContain('put "requirement: no-exit" on the step that fails in two, or set "breaks: doubles"');
   expect(oneLine(out)).toContain('No run tests fast (no scenario names it); typo (no run could check the rules).');
