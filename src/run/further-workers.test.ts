@@ -38,3 +38,7 @@ test('a job of a few costly runs gets further workers during the first', async (
 test('a job whose runs become costly gets further workers then', async () => {
   expect(await countLeftAtStart([...runs(40, 100), ...runs(20, 1500)])).toBeGreaterThan(15);
 });
+
+test('a job that ends with a few costly runs gets further workers during the first of them', async () => {
+  expect(await countLeftAtStart([...runs(3, 100), ...runs(4, 60_000)])).toBe(3);
+});

@@ -32,8 +32,12 @@ export async function waitUntilWorkersPay(
 
   if (countRunsLeft() > MAX_SHORT_RUNS) return;
   if ((await countRunsWithin(WARM_UP.maxMs, WARM_UP.runs)) < WARM_UP.runs) return;
+  // A run may outlast several measurements, and the remaining ones may be as long.
+  let spentMs = 0;
   while (!signal.aborted) {
     const runs = await countRunsWithin(MEASURED_MS);
-    if (countRunsLeft() * MEASURED_MS > BREAK_EVEN_MS * Math.max(1, runs)) return;
+    spentMs += MEASURED_MS;
+    if (countRunsLeft() * spentMs > BREAK_EVEN_MS * Math.max(1, runs)) return;
+    if (runs > 0) spentMs = 0;
   }
 }
