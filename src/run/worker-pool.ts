@@ -36,7 +36,7 @@ export interface WorkerPoolOptions<Task, TaskResult, Interim = TaskResult> {
   entry: string;
   /** Number of worker processes. Defaults to one per core. */
   jobs?: number;
-  /** How many runs have not begun. With this, `jobs` is only a limit, and a short job gets one worker. */
+  /** How many runs have not begun. With this, `jobs` is only a limit, and further workers start only if much work is left. */
   countRunsLeft?: (() => number) | undefined;
   /** Whether the workers may host Node.js programs. */
   isHosting?: boolean;
