@@ -17,7 +17,7 @@ import { withAllCores } from '../support/processes/shared-core.js';
 import { NODE_LINK_FLAGS, SIMULATION_V8_FLAGS } from '../support/processes/v8-flags.js';
 import { addSecrets, listSecrets, type Secret } from '../support/secrets/redact.js';
 import { addSeenSecret, type SeenSecret, takeSeenSecrets } from '../support/secrets/seen-secrets.js';
-import { waitUntilWorkersPay } from './further-workers.js';
+import { runSlots } from './further-workers.js';
 import type { PortableScenario } from './open-system.js';
 
 /** A scenario, and the digest of its run in the programs' own processes. A worker must reproduce it before it hosts them. */
@@ -290,29 +290,14 @@ export async function runWorkerPool<Task extends object, TaskResult, Interim = T
 
   signal?.addEventListener('abort', interrupt);
   try {
-    await runSlots(runSlot, options, kind);
+    const { jobs = availableParallelism(), countRunsLeft } = options;
+    const ready = [...spares.values()].filter((one) => one === kind).length;
+    await runSlots(runSlot, { jobs, ready, countRunsLeft });
   } finally {
     isClosed = true;
     signal?.removeEventListener('abort', interrupt);
     killAll('SIGKILL');
   }
-}
-
-/** Runs one slot for each job. Spare workers are ready, so only the slots beyond them and the first may have to wait. */
-async function runSlots(
-  runSlot: () => Promise<void>,
-  { jobs = availableParallelism(), countRunsLeft }: Pick<WorkerPoolOptions<unknown, unknown>, 'jobs' | 'countRunsLeft'>,
-  kind: string,
-): Promise<void> {
-  const start = (count: number) => Promise.all(Array.from({ length: count }, runSlot));
-  const ready = Math.max(1, [...spares.values()].filter((one) => one === kind).length);
-  if (countRunsLeft === undefined || ready >= jobs) return void (await start(jobs));
-  const ended = new AbortController();
-  const startFurther = async (): Promise<void> => {
-    await waitUntilWorkersPay(countRunsLeft, ended.signal);
-    if (!ended.signal.aborted) await start(jobs - ready);
-  };
-  await Promise.all([start(ready).finally(() => ended.abort()), startFurther()]);
 }
 
 /** Built-in nodes need no temporary folder, so a search must work without one. */

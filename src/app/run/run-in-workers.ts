@@ -27,8 +27,10 @@ const MIN_HOSTED_RUNS_PER_WORKER = 5;
 export async function runInWorkers(sink: RunSink, jobs: number, context: AppContext): Promise<void> {
   const { tasks, signal } = sink;
   const areSimulated = tasks.every(({ hostChoice }) => hostChoice.kind === 'sim');
+  // Without --jobs, the pool begins with one worker, and adds others if they pay.
+  const startsWithOne = areSimulated && tasks[0]!.request.jobs === undefined;
   // Hosting changes a worker's environment, which nodes in real time would inherit.
-  const programsByIndex = findHostedPrograms(areSimulated ? tasks : [], jobs);
+  const programsByIndex = findHostedPrograms(areSimulated ? tasks : [], startsWithOne ? 1 : jobs);
   const repetitions: WorkerRunTask[] = [];
   const unfinished = new Set<number>();
   const histories = new Map<number, string>();
@@ -68,7 +70,7 @@ export async function runInWorkers(sink: RunSink, jobs: number, context: AppCont
     await runWorkerPool<WorkerRunTask, WorkerRunResult, WorkerNews>({
       entry: 'src/app/run/run-worker.ts',
       jobs,
-      countRunsLeft: areSimulated && tasks[0]!.request.jobs === undefined ? countRunsLeft : undefined,
+      countRunsLeft: startsWithOne ? countRunsLeft : undefined,
       signal,
       killSignal: 'SIGINT',
       isRealTime: !areSimulated,
