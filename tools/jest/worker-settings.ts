@@ -1,7 +1,10 @@
-import { tuneForLongSuite } from '../../src/support/processes/v8-flags.js';
+import { setFlagsFromString } from 'node:v8';
 
-// A worker runs many test files. With V8's defaults, a fifth of its CPU time goes to marking the heap and to inlining.
-tuneForLongSuite();
+// A worker runs many different tests, so much of its CPU time would go to marking a large heap and to the optimizing compiler.
+// Escape analysis can take seconds for one function of a property test.
+setFlagsFromString('--heap-growing-percent=300');
+setFlagsFromString('--max-inlined-bytecode-size-cumulative=200');
+setFlagsFromString('--no-turbo-escape');
 
 // Make stack traces point to the TypeScript sources.
 process.setSourceMapsEnabled(true);
