@@ -26,7 +26,10 @@ interface SlotOptions {
 }
 
 /** Calls `runSlot`, which keeps one worker busy until no run is left, up to `jobs` times. */
-export async function runSlots(runSlot: () => Promise<void>, { jobs, ready, countRunsLeft }: SlotOptions): Promise<void> {
+export async function runSlots(
+  runSlot: () => Promise<void>,
+  { jobs, ready, countRunsLeft }: SlotOptions,
+): Promise<void> {
   const start = (count: number) => Promise.all(Array.from({ length: count }, runSlot));
   const first = Math.max(1, ready);
   if (countRunsLeft === undefined || first >= jobs) return void (await start(jobs));

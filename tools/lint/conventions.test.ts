@@ -61,15 +61,18 @@ test("code that interprets a scenario's data imports only pure modules of Node.j
 });
 
 test('no code uses a forbidden construct', () => {
-  const found = nonTests
-    .map(({ path, text }) => ({ path, lines: codeOnly(text).split('\n') }))
-    .flatMap(({ path, lines }) =>
-      BANS.filter((ban) => isInFileSet(path, ban.files)).flatMap(({ words, instead }) =>
-        lines.flatMap((line, i) =>
-          words.test(line) ? [`${path}:${i + 1}: ${words.exec(line)![0]}: use ${instead}`] : [],
-        ),
+  const found = nonTests.flatMap(({ path, text }) =>
+    BANS.filter((ban) => isInFileSet(path, ban.files))
+      // Parsing is slow, and most files do not have the words even in a comment.
+      .filter(({ words }) => text.split('\n').some((line) => words.test(line)))
+      .flatMap(({ words, instead }) =>
+        codeOnly(text)
+          .split('\n')
+          .flatMap((line, i) =>
+            words.test(line) ? [`${path}:${i + 1}: ${words.exec(line)![0]}: use ${instead}`] : [],
+          ),
       ),
-    );
+  );
   expect(found).toEqual([]);
 });
 
@@ -116,7 +119,7 @@ test('there are no barrel files and no catch-all names such as utils', () => {
   const barrels = nonTests
     // The public API has the only intended lists of re-exports, and the list of features is the only index.
     .filter(({ path }) => !/^src\/(api\/(exports|node)|features\/(exports|index))\.ts$/.test(path))
-    .filter(({ path, text }) => /(^|\/)index\.ts$/.test(path) || (importsOf(text).length > 0 && onlyReExports(text)))
+    .filter(({ path, text }) => /(^|\/)index\.ts$/.test(path) || onlyReExports(text))
     .map(({ path }) => path);
   const vague = files
     // This folder sets what several banks use apart from the banks themselves.
@@ -126,6 +129,7 @@ test('there are no barrel files and no catch-all names such as utils', () => {
 });
 
 function onlyReExports(text: string): boolean {
+  if (!/^export\s+(type\s+)?\{[^}]*\}\s*from/m.test(text)) return false;
   const statements = codeOnly(text).replace(/export\s+(type\s+)?\{[^}]*\}\s*from\s*;/g, '');
   return statements.trim() === '';
 }
