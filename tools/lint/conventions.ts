@@ -173,7 +173,12 @@ export const BANS: readonly Ban[] = [
     words: /\bprocess\s*\.\s*exit\b/,
     instead: 'an error',
   },
-  { files: ALL_CODE, words: /\bclass\s+(?!\w+\s+extends\s+\w*Error\b)\w+/, instead: 'functions and records' },
+  {
+    // Jest requires a class.
+    files: { ...ALL_CODE, except: ['tools/jest/sequencer.ts'] },
+    words: /\bclass\s+(?!\w+\s+extends\s+\w*Error\b)\w+/,
+    instead: 'functions and records',
+  },
   {
     // This matches `const [a, b] = [x, y];`, but not an array that is then mapped or searched.
     files: ALL_CODE,
@@ -193,6 +198,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   ajv: ['checkers', 'src/banks', 'src/scenario', 'src/history/io', 'src/support/data/schema-fast-path.ts'],
   commander: ['bench', 'src/cli', 'src/features', 'test/campaigns', 'tools/docs'],
   '@exodus': ['src/support/text/plain-text.ts', 'src/features/clusters/requests/http-body.ts'],
+  '@jest': ['tools/jest'],
   'jest-circus': ['tools/jest'],
   'csv-stringify': ['src/report/ci/tables.ts'],
   'markdown-it': ['src/support/text/markdown-spans.ts'],
