@@ -1,7 +1,11 @@
 import { statSync } from 'node:fs';
-import Sequencer from '@jest/test-sequencer';
+import { createRequire } from 'node:module';
+import type sequencerModule from '@jest/test-sequencer';
 
-type Tests = Parameters<Sequencer['sort']>[0];
+// The package's types describe its CommonJS entry.
+const { default: Sequencer }: typeof sequencerModule = createRequire(import.meta.url)('@jest/test-sequencer');
+
+type Tests = Parameters<InstanceType<typeof Sequencer>['sort']>[0];
 
 /** A compiled file below this size only calls a shared suite, such as all commands of a page of the docs. */
 const MAX_CALLER_BYTES = 3000;
