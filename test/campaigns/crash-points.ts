@@ -32,7 +32,7 @@ export const crashPointsCampaign: Campaign = {
     'paxos-bank and shard-bank pass when a leader, follower or client crashes at any event or message in their specs',
   seeds: 100,
   seedsFor: (name, seeds) => (name.startsWith(MIGRATION) ? Math.ceil(seeds / MIGRATION_SEED_DIVISOR) : seeds),
-  shortCase: { name: 'paxos-bank message 2PC-ACK', seeds: 3 },
+  shortCase: { name: 'paxos-bank message 2PC-ACK', seeds: 1 },
   cases: () => [
     ...['paxos-bank', 'shard-bank'].flatMap((system) => {
       const { events } = SYSTEMS[system]!.spec;

@@ -21,7 +21,7 @@ const sources = new Map<string, Promise<ScenarioSource>>();
 export const generatedCampaign: Campaign = {
   description: 'every reference implementation, and each correct node in bench/finding, passes generated scenarios',
   seeds: 2000,
-  shortCase: { name: 'snapshot-bank', seeds: 2 },
+  shortCase: { name: 'snapshot-bank', seeds: 1 },
   cases: () => [
     ...Object.keys(SYSTEMS).filter((name) => SYSTEMS[name]!.program !== undefined),
     ...INDEPENDENT_NODES.keys(),

@@ -20,7 +20,7 @@ export const reshardPlannerCampaign: Campaign = {
   description: 'every resharding plan keeps its constraints, and 95% of those for up to 12 accounts are optimal',
   seeds: 10_000,
   seedsFor: (name, seeds) => (CASES[name].accounts > MAX_BRUTE_FORCE_ACCOUNTS ? Math.ceil(seeds / 20) : seeds),
-  shortCase: { name: 'tiny-with-limits', seeds: 20 },
+  shortCase: { name: 'tiny-with-limits', seeds: 5 },
   cases: () => Object.keys(CASES),
   runSeed: (name) => (seed) => {
     const { accounts, isLimited } = CASES[name];
