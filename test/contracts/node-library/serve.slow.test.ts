@@ -49,9 +49,13 @@ const unsynced = write(
   `${SERVE} ${builtIn('bank')}
   serve((node, config) => program({ ...node, disk: { ...node.disk, sync: (done) => node.after(1, done) } }, config));`,
 );
-const crashes = write(
-  'crashes.yaml',
-  readFileSync(join(PACKAGE_ROOT, 'scenarios/bank/mutant-no-sync.yaml'), 'utf8').replace(/^(host|expect):.*/gm, ''),
+const noSync = readFileSync(join(PACKAGE_ROOT, 'scenarios/bank/mutant-no-sync.yaml'), 'utf8');
+const sixCrashes = noSync.replace(/^(host|expect):.*/gm, '');
+const crashes = write('crashes.yaml', sixCrashes);
+/** The other crashes only give a simulated disk more chances to lose a write. A real disk loses none when a process is killed. */
+const twoCrashes = write(
+  'two-crashes.yaml',
+  sixCrashes.replace(/\{heal: down-2\}.*\{heal: down-6\}/s, '{heal: down-2}'),
 );
 
 const pings = write('pings.yaml', '{name: pings, operations: {ping: {description: ping a node}}}');
@@ -75,17 +79,16 @@ const forwarder = write(
   }));`,
 );
 
-/** Each program calls `fail`, which throws on line 5 of the file, after a type that shifts the compiled lines. */
+/** Each program calls `fail`, which throws on line 5 of the file. In TypeScript, a type before it shifts the compiled lines. */
 const FAILURES = {
   'a handler': 'ping: fail',
   'an asynchronous handler': 'async ping() { await 0; fail(); }',
   'a timer': 'ping: () => node.after(1, fail)',
   'a sync callback': 'ping: () => node.disk.sync(fail)',
 };
-const formatFailing = (handlers: string) => `${SERVE}
-interface Unused {
-}
-function fail(): never {
+const formatFailing = (handlers: string, isTyped: boolean) => `${SERVE}
+${isTyped ? 'interface Unused {\n}' : '\n'}
+function fail() {
   throw new Error('my mistake');
 }
 serve((node) => ({ ${handlers} }));`;
@@ -97,7 +100,8 @@ describe.each(HOSTS)('in $host', ({ host, flags, transports, test }) => {
     // The disk is the same on both transports.
     if (transport === 'stdio')
       test(`a bank recovers from crashes on ${transport}`, async () => {
-        expect(await run(crashes, `node ${raft}`, ...on)).toMatchObject(PASSED);
+        const scenario = host === 'real time' ? twoCrashes : crashes;
+        expect(await run(scenario, `node ${raft}`, ...on)).toMatchObject(PASSED);
       });
 
     test(`numbers keep their digits through two nodes on ${transport}`, async () => {
@@ -122,9 +126,12 @@ describe.each(HOSTS)('in $host', ({ host, flags, transports, test }) => {
   const failures = Object.entries(FAILURES).slice(0, host === 'the portable simulator' ? undefined : 2);
   for (const [index, [where, handlers]] of failures.entries())
     test(`an exception in ${where} ends the node, and the report has its line`, async () => {
-      const node = `node --import tsx ${write(`failing-${index}.mts`, formatFailing(handlers))}`;
+      // Loading tsx is slow, and one exception per host shows that source maps are used.
+      const isTyped = index === 0;
+      const file = write(`failing-${index}.${isTyped ? 'mts' : 'mjs'}`, formatFailing(handlers, isTyped));
+      const node = isTyped ? `node --import tsx ${file}` : `node ${file}`;
       const result = await run(ping, node, ...flags, '--transport', index % 2 === 0 ? 'nats' : 'stdio');
-      expect(result).toMatchObject(failedWith(/died: .*\(code 1: Error: my mistake at failing-\d\.mts:5\)/));
+      expect(result).toMatchObject(failedWith(/died: .*\(code 1: Error: my mistake at failing-\d\.m[jt]s:5\)/));
     });
 });
 
