@@ -82,6 +82,8 @@ export interface System<Config = Record<string, unknown>> {
   searchSetups?: readonly SearchSetup[];
   /** The cluster of the edge scenarios, and then those of other sizes. The default is three nodes, and then four and eleven. */
   edgeSetups?: readonly EdgeSetup[];
+  /** The only numbers of nodes with which the system must work, if its file lists them. */
+  nodeCounts?: readonly number[];
   /** The values from which each generated scenario draws one for a key of the configuration, unless its setup has that key. */
   searchSettings?: Readonly<Record<string, readonly unknown[]>>;
   /** Returns default options of checkers that depend on the configuration. They override `spec.checkOptions`. */

@@ -120,7 +120,7 @@ export function compileNodeCounts(
   source: SystemFileSource,
   { nodeCounts, session, servers }: SystemDocument,
   base: System | undefined,
-): Pick<System, 'searchSetups' | 'edgeSetups'> {
+): Pick<System, 'nodeCounts' | 'searchSetups' | 'edgeSetups'> {
   if (nodeCounts === undefined) return {};
   if (base !== undefined || servers !== undefined) {
     const message = base
@@ -135,6 +135,7 @@ export function compileNodeCounts(
     ...others.flatMap((nodes) => (nodes <= 5 ? { nodes, weight: 1 / others.length } : [])),
   ];
   return {
+    nodeCounts,
     searchSetups: searched.map((setup) => ({ ...setup, anyNode: session !== undefined })),
     edgeSetups: [usual, ...others.sort((a, b) => a - b)].map((nodes) => ({ nodes })),
   };

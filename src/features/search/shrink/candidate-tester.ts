@@ -44,6 +44,8 @@ export interface CandidateTester {
   isExhausted(): boolean;
   /** True if arguments must not be changed. A user's rules may rely on them, for example on IDs being unique. */
   keepsArguments?: boolean;
+  /** If present, a correct program may fail with any other number of nodes. */
+  nodeCounts?: readonly number[] | undefined;
 }
 
 export interface FailingRun {
@@ -197,6 +199,7 @@ export function createCandidateTester(
 
   return {
     keepsArguments: hasOwnOracle(base.system),
+    nodeCounts: base.system.nodeCounts,
     isValid: (candidate) => tryParse(candidate) !== undefined,
     // A pass begins with the candidate that the previous one has just run.
     fails: async (candidate, upcoming) =>

@@ -108,6 +108,8 @@ export async function minimizeMigrations(
   return best;
 }
 
+const allowsNodeCount = ({ nodeCounts }: CandidateTester, count: number) => nodeCounts?.includes(count) ?? true;
+
 /** Tries the candidate on at most half as many nodes, each of which takes the place of several original ones. */
 export async function foldOntoFewerNodes(
   candidate: ShrinkCandidate,
@@ -115,6 +117,7 @@ export async function foldOntoFewerNodes(
   seeds: number,
 ): Promise<ShrinkCandidate | undefined> {
   for (let count = 1; count <= candidate.nodes.length / 2; count++) {
+    if (!allowsNodeCount(tester, count)) continue;
     const nodes = candidate.nodes.slice(0, count);
     const names = new Map(candidate.nodes.map(({ id }, i) => [id, nodes[i % count]!.id]));
     const { operations, faults } = candidate;
@@ -136,10 +139,15 @@ export async function removeUnusedNodes(
   tester: CandidateTester,
 ): Promise<ShrinkCandidate | undefined> {
   let best: ShrinkCandidate | undefined;
-  for (let index = candidate.nodes.length - 1; index >= 0 && (best ?? candidate).nodes.length > 1; index--) {
-    const smaller = withoutNode(best ?? candidate, index);
-    const found = smaller && (await tester.search(smaller, 4));
-    if (found !== undefined) best = found;
+  let current = candidate;
+  for (let index = candidate.nodes.length - 1; index >= 0 && current.nodes.length > 1; index--) {
+    const smaller = withoutNode(current, index);
+    if (smaller === undefined) continue;
+    // A size that the system does not support is only a step toward a smaller one, as from five nodes to three.
+    if (allowsNodeCount(tester, smaller.nodes.length)) {
+      best = (await tester.search(smaller, 4)) ?? best;
+      current = best ?? candidate;
+    } else current = smaller;
   }
   return best;
 }
