@@ -57,7 +57,7 @@ export interface StepModel<State = AnyValue> extends CommonModel<State> {
 export interface ModelInput {
   f: string;
   /** The arguments of the operation, or in another tool's log the `:value` of the invocation. */
-  value: unknown;
+  value: AnyValue;
   /** The argument `key`, or the `:key` of the invocation, if it has one. */
   key?: unknown;
   /** The name of the client, such as "p3". */

@@ -112,6 +112,34 @@ describe('linearizability', () => {
   });
 });
 
+describe('a model that takes an ID from the reply', () => {
+  const tickets = (field: string): OperationsModel => ({
+    init: () => ({ open: [] }),
+    operations: {
+      open({ open }, _, reply) {
+        if (open.length > 0) return { opened: false };
+        open.push(reply?.[field]);
+        return { opened: true };
+      },
+      close: ({ open }, { id }) => ({ known: open.includes(id) }),
+    },
+  });
+  const close = (known: boolean): TimedCall => ({ f: 'close', args: { id: 7 }, result: { known } });
+  const open: TimedCall = { f: 'open', result: { opened: true, id: 7 } };
+
+  test('leaves the verdict unknown if it misnames the field', () => {
+    expect(verdictOf(tickets('ticket'), [open, close(true)])).toMatch(
+      /^unknown: .*reads reply\.ticket, which no reply has, and ignores id/,
+    );
+  });
+
+  test('still refutes a lost update, and a wrong refusal that lacks the ID', () => {
+    expect(verdictOf(tickets('id'), [open, close(false)])).toMatch(/^fail/);
+    const refusal = { f: 'open', result: { opened: false, reason: 'busy' } };
+    expect(verdictOf(tickets('id'), [refusal, refusal])).toMatch(/^fail/);
+  });
+});
+
 describe('a mistake in the model leaves the verdict unknown', () => {
   let outside = 0;
   const calls = [reserve('ann', true), reserve('bob', false), list({ 1: 'ann' })];

@@ -1,5 +1,6 @@
 /** Finds a name that a model's `operations` use, and that the system does not. That is most likely a mistake in the model. */
 
+import { copyData } from '../../../src/support/data/copy-data.js';
 import { fingerprintOf } from '../../../src/support/data/fingerprint.js';
 import { joinWithAnd } from '../../../src/support/text/format-text.js';
 import type { ModelProblem, ModelTask } from './check.js';
@@ -26,7 +27,8 @@ export function findMisnamedField(
   }
   // In a log, `args` has each value under two names.
   for (const [name, alike] of isImported ? [] : byName) {
-    const found = findUnsentArgument(guarded, name, alike, states);
+    const found =
+      findUnsentArgument(guarded, name, alike, states) ?? findUnreturnedChoice(guarded, name, alike, states);
     if (found !== undefined) return found;
   }
   return undefined;
@@ -68,6 +70,16 @@ function hasOnlyNulls(result: unknown): boolean {
 
 const SAMPLED_CALLS = 8;
 
+/** Returns a view of `fields` that adds each name that is read from it to `read`. */
+function watchFields(fields: object, read: Set<string>): object {
+  return new Proxy(fields, {
+    get(target, field) {
+      if (typeof field === 'string' && field !== 'toJSON' && !(field in Object.prototype)) read.add(field);
+      return Reflect.get(target, field);
+    },
+  });
+}
+
 /** Finds an argument that the model reads and no request has, if it also ignores one that they have. */
 function findUnsentArgument(
   { callOf, predict, partitionOf }: GuardedModel,
@@ -77,16 +89,8 @@ function findUnsentArgument(
 ): string | undefined {
   const sent = new Set(alike.flatMap(({ op }) => Object.keys(callOf(op).input as object)));
   const read = new Set<string>();
-  for (const { op } of alike.slice(0, SAMPLED_CALLS)) {
-    const watch = (args: object) =>
-      new Proxy(args, {
-        get(target, field) {
-          if (typeof field === 'string' && field !== 'toJSON' && !(field in Object.prototype)) read.add(field);
-          return Reflect.get(target, field);
-        },
-      });
-    for (const state of states) probeModel(() => predict!(state, op, { args: watch }));
-  }
+  for (const { op } of alike.slice(0, SAMPLED_CALLS))
+    for (const state of states) probeModel(() => predict!(state, op, { args: (args) => watchFields(args, read) }));
   const [unsent] = read.difference(sent);
   // An operation seldom needs the ID of its request, or the key of its partition.
   const isKey = (field: string) =>
@@ -94,4 +98,36 @@ function findUnsentArgument(
   const ignored = [...sent.difference(read)].filter((field) => field !== 'tx' && !isKey(field));
   if (unsent === undefined || ignored.length === 0) return undefined;
   return `operations.${name} reads the argument "${unsent}", which no request has, and ignores ${joinWithAnd(ignored)}. Correct the name in the model or under "args"`;
+}
+
+/**
+ * Finds a field that the model takes from `reply` and no reply has, if it also ignores one that they have. Only the updates that the
+ * model accepts count, because a wrong refusal rightly lacks the fields of a success.
+ */
+function findUnreturnedChoice(
+  { callOf, predict }: GuardedModel,
+  name: string,
+  alike: readonly ModelTask[],
+  states: readonly unknown[],
+): string | undefined {
+  const answered = alike.filter(({ op }) => hasFields(callOf(op).output));
+  const returned = new Set(answered.flatMap(({ op }) => Object.keys(callOf(op).output as object)));
+  const taken = new Set<string>();
+  const ignored = new Set<string>();
+  for (const { op } of answered.slice(0, SAMPLED_CALLS)) {
+    const output = callOf(op).output as object;
+    for (const state of states) {
+      const read = new Set<string>();
+      const prediction = probeModel(() => predict!(state, op, { reply: watchFields(copyData(output), read) }));
+      if (prediction === undefined) continue;
+      const { expected, actual, next } = prediction;
+      if (next === state || !matchesReply(expected, actual)) continue;
+      for (const field of read) taken.add(field);
+      for (const field of Object.keys(output)) if (!Object.hasOwn(Object(expected), field)) ignored.add(field);
+    }
+  }
+  const [unreturned] = taken.difference(returned);
+  const spare = [...ignored.difference(taken)];
+  if (unreturned === undefined || spare.length === 0) return undefined;
+  return `operations.${name} reads reply.${unreturned}, which no reply has, and ignores ${joinWithAnd(spare)}. Correct the name in the model, or add the field to the reply`;
 }
