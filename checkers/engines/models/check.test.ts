@@ -117,7 +117,7 @@ describe('a model that takes an ID from the reply', () => {
     init: () => ({ open: [] }),
     operations: {
       open({ open }, _, reply) {
-        if (open.length > 0) return { opened: false };
+        if (open.length > 0 || reply?.isFull) return { opened: false };
         open.push(reply?.[field]);
         return { opened: true };
       },
@@ -125,15 +125,15 @@ describe('a model that takes an ID from the reply', () => {
     },
   });
   const close = (known: boolean): TimedCall => ({ f: 'close', args: { id: 7 }, result: { known } });
-  const open: TimedCall = { f: 'open', result: { opened: true, id: 7 } };
+  const open: TimedCall = { f: 'open', result: { opened: true, id: 7, version: 1 } };
 
   test('leaves the verdict unknown if it misnames the field', () => {
     expect(verdictOf(tickets('ticket'), [open, close(true)])).toMatch(
-      /^unknown: .*reads reply\.ticket, which no reply has, and ignores id/,
+      /^unknown: .*stores reply\.ticket, which no reply has, and ignores id/,
     );
   });
 
-  test('still refutes a lost update, and a wrong refusal that lacks the ID', () => {
+  test('still refutes a lost update, although it reads an absent flag, and a wrong refusal that lacks the ID', () => {
     expect(verdictOf(tickets('id'), [open, close(false)])).toMatch(/^fail/);
     const refusal = { f: 'open', result: { opened: false, reason: 'busy' } };
     expect(verdictOf(tickets('id'), [refusal, refusal])).toMatch(/^fail/);

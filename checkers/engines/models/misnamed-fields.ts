@@ -1,6 +1,7 @@
 /** Finds a name that a model's `operations` use, and that the system does not. That is most likely a mistake in the model. */
 
 import { copyData } from '../../../src/support/data/copy-data.js';
+import { isSameData } from '../../../src/support/data/data-digest.js';
 import { fingerprintOf } from '../../../src/support/data/fingerprint.js';
 import { joinWithAnd } from '../../../src/support/text/format-text.js';
 import type { ModelProblem, ModelTask } from './check.js';
@@ -101,8 +102,8 @@ function findUnsentArgument(
 }
 
 /**
- * Finds a field that the model takes from `reply` and no reply has, if it also ignores one that they have. Only the updates that the
- * model accepts count, because a wrong refusal rightly lacks the fields of a success.
+ * Finds a field that the model stores from `reply` and no reply has, if it also ignores one that they have. Only the updates that the
+ * model accepts count, because a wrong refusal rightly lacks the fields of a success. An optional flag is read, but not stored.
  */
 function findUnreturnedChoice(
   { callOf, predict }: GuardedModel,
@@ -112,22 +113,22 @@ function findUnreturnedChoice(
 ): string | undefined {
   const answered = alike.filter(({ op }) => hasFields(callOf(op).output));
   const returned = new Set(answered.flatMap(({ op }) => Object.keys(callOf(op).output as object)));
-  const taken = new Set<string>();
-  const ignored = new Set<string>();
   for (const { op } of answered.slice(0, SAMPLED_CALLS)) {
     const output = callOf(op).output as object;
     for (const state of states) {
+      const predictWith = (reply: object) => probeModel(() => predict!(state, op, { reply }));
       const read = new Set<string>();
-      const prediction = probeModel(() => predict!(state, op, { reply: watchFields(copyData(output), read) }));
-      if (prediction === undefined) continue;
-      const { expected, actual, next } = prediction;
-      if (next === state || !matchesReply(expected, actual)) continue;
-      for (const field of read) taken.add(field);
-      for (const field of Object.keys(output)) if (!Object.hasOwn(Object(expected), field)) ignored.add(field);
+      const prediction = predictWith(watchFields(copyData(output), read));
+      if (prediction === undefined || !matchesReply(prediction.expected, prediction.actual)) continue;
+      const nextWith = (field: string, value: string) => predictWith({ ...copyData(output), [field]: value })?.next;
+      const isStored = (field: string) => !isSameData(nextWith(field, 'one ID'), nextWith(field, 'another ID'));
+      const unreturned = [...read.difference(returned)].find(isStored);
+      const ignored = Object.keys(output).filter(
+        (field) => !read.has(field) && !Object.hasOwn(Object(prediction.expected), field),
+      );
+      if (unreturned !== undefined && ignored.length > 0)
+        return `operations.${name} stores reply.${unreturned}, which no reply has, and ignores ${joinWithAnd(ignored)}. Correct the name in the model, or add the field to the reply`;
     }
   }
-  const [unreturned] = taken.difference(returned);
-  const spare = [...ignored.difference(taken)];
-  if (unreturned === undefined || spare.length === 0) return undefined;
-  return `operations.${name} reads reply.${unreturned}, which no reply has, and ignores ${joinWithAnd(spare)}. Correct the name in the model, or add the field to the reply`;
+  return undefined;
 }
