@@ -266,7 +266,7 @@ export function systemFileSchema(registries: Registries, generator: GrammarSchem
     ),
     nodeCounts: {
       description:
-        'The numbers of nodes with which the system must work. Edge cases and searches use only these. Without it, they use 3, 4, 5 and 11.',
+        'The numbers of nodes with which the system must work. Edge cases, searches and shrinking use only these. Without it, tests use 3, 4, 5 and 11, and shrinking may go down to 1.',
       ...listSchema({ type: 'integer', minimum: 1, maximum: MAX_SCENARIO_NODES }),
       uniqueItems: true,
       examples: ['[1, 2, 3, 11]'],
