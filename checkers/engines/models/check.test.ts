@@ -114,11 +114,12 @@ describe('linearizability', () => {
 
 describe('a model that takes an ID from the reply', () => {
   const tickets = (field: string): OperationsModel => ({
-    init: () => ({ open: [] }),
+    init: () => ({ open: [], expiries: [] }),
     operations: {
-      open({ open }, _, reply) {
-        if (open.length > 0 || reply?.isFull) return { opened: false };
+      open({ open, expiries }, _, reply) {
+        if (open.length > 0) return { opened: false };
         open.push(reply?.[field]);
+        if (reply?.expiresAt !== undefined) expiries.push(reply.expiresAt);
         return { opened: true };
       },
       close: ({ open }, { id }) => ({ known: open.includes(id) }),
@@ -133,7 +134,7 @@ describe('a model that takes an ID from the reply', () => {
     );
   });
 
-  test('still refutes a lost update, although it reads an absent flag, and a wrong refusal that lacks the ID', () => {
+  test('still refutes a lost update, although it would store an optional field, and a wrong refusal that lacks the ID', () => {
     expect(verdictOf(tickets('id'), [open, close(false)])).toMatch(/^fail/);
     const refusal = { f: 'open', result: { opened: false, reason: 'busy' } };
     expect(verdictOf(tickets('id'), [refusal, refusal])).toMatch(/^fail/);

@@ -29,7 +29,8 @@ export function findMisnamedField(
   // In a log, `args` has each value under two names.
   for (const [name, alike] of isImported ? [] : byName) {
     const found =
-      findUnsentArgument(guarded, name, alike, states) ?? findUnreturnedChoice(guarded, name, alike, states);
+      findUnsentArgument(guarded, name, alike, states) ??
+      findUnreturnedChoice(guarded, name, alike, { running, states });
     if (found !== undefined) return found;
   }
   return undefined;
@@ -102,32 +103,36 @@ function findUnsentArgument(
 }
 
 /**
- * Finds a field that the model stores from `reply` and no reply has, if it also ignores one that they have. Only the updates that the
- * model accepts count, because a wrong refusal rightly lacks the fields of a success. An optional flag is read, but not stored.
+ * Finds a field that the model takes from `reply` and no reply has. That may be an optional field, so it counts only if the value of
+ * a field that the model ignores would, in its place, change what the model returns for one of the `running` calls.
  */
 function findUnreturnedChoice(
   { callOf, predict }: GuardedModel,
   name: string,
   alike: readonly ModelTask[],
-  states: readonly unknown[],
+  { running, states }: { running: readonly ModelTask[]; states: readonly unknown[] },
 ): string | undefined {
   const answered = alike.filter(({ op }) => hasFields(callOf(op).output));
   const returned = new Set(answered.flatMap(({ op }) => Object.keys(callOf(op).output as object)));
-  for (const { op } of answered.slice(0, SAMPLED_CALLS)) {
-    const output = callOf(op).output as object;
+  const resultsIn = (state: unknown) => running.map(({ op }) => probeModel(() => predict!(state, op))?.expected);
+  const earlier = answered.filter(({ invoke }) => running.some(({ end }) => invoke < end!));
+  for (const { op } of earlier.slice(-SAMPLED_CALLS)) {
+    const output = callOf(op).output as Record<string, unknown>;
     for (const state of states) {
       const predictWith = (reply: object) => probeModel(() => predict!(state, op, { reply }));
       const read = new Set<string>();
-      const prediction = predictWith(watchFields(copyData(output), read));
-      if (prediction === undefined || !matchesReply(prediction.expected, prediction.actual)) continue;
-      const nextWith = (field: string, value: string) => predictWith({ ...copyData(output), [field]: value })?.next;
-      const isStored = (field: string) => !isSameData(nextWith(field, 'one ID'), nextWith(field, 'another ID'));
-      const unreturned = [...read.difference(returned)].find(isStored);
-      const ignored = Object.keys(output).filter(
-        (field) => !read.has(field) && !Object.hasOwn(Object(prediction.expected), field),
-      );
-      if (unreturned !== undefined && ignored.length > 0)
-        return `operations.${name} stores reply.${unreturned}, which no reply has, and ignores ${joinWithAnd(ignored)}. Correct the name in the model, or add the field to the reply`;
+      const usual = predictWith(watchFields(copyData(output), read));
+      const [unreturned] = read.difference(returned);
+      // A wrong refusal rightly lacks the fields of a success.
+      if (usual === undefined || unreturned === undefined || !matchesReply(usual.expected, usual.actual)) continue;
+      const meant = Object.keys(output).find((field) => {
+        if (read.has(field) || Object.hasOwn(Object(usual.expected), field)) return false;
+        const renamed = predictWith(copyData({ ...output, [unreturned]: output[field] }));
+        if (renamed === undefined || !matchesReply(renamed.expected, renamed.actual)) return false;
+        return !isSameData(resultsIn(renamed.next), resultsIn(usual.next));
+      });
+      if (meant !== undefined)
+        return `operations.${name} stores reply.${unreturned}, which no reply has, and ignores ${meant}. Correct the name in the model, or add the field to the reply`;
     }
   }
   return undefined;
