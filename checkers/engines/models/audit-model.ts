@@ -93,10 +93,11 @@ function findRejectedTimeout(
 /** Applies the operations to the model in turn, whatever their results were, to see whether it is a function of its state. */
 function auditWalk({ guarded, tasks, label }: ModelProblem): SearchDoubt | undefined {
   const { plain, predict, callOf } = guarded;
+  // The reply goes first, because without it a model cannot store a value that the system chose.
+  const stepAnyway = (state: unknown, op: number) =>
+    plain.step(state, op)[0] ?? plain.step(state, asTimedOut(guarded, op))[0];
   function apply(state: unknown, op: number) {
-    const result = probeModel(
-      () => predict?.(state, op) ?? { expected: null, next: plain.step(state, asTimedOut(guarded, op))[0] },
-    );
+    const result = probeModel(() => predict?.(state, op) ?? { expected: null, next: stepAnyway(state, op) });
     return { expected: result?.expected, next: result?.next ?? state };
   }
   const [initial] = plain.initialStates;

@@ -134,6 +134,19 @@ describe('a model that takes an ID from the reply', () => {
     );
   });
 
+  test('refutes a lost update in the form with step too', () => {
+    const model: CustomModel<number[]> = {
+      init: () => [],
+      step(ids, { f, value }, output) {
+        const { id, known } = Object(output);
+        if (f === 'open') return [true, id === undefined ? ids : [...ids, id]];
+        return [known === undefined || known === ids.includes(value.id), ids];
+      },
+    };
+    expect(verdictOf(model, [open, close(false)])).toMatch(/^fail/);
+    expect(verdictOf(model, [open, close(true)])).toMatch(/^pass/);
+  });
+
   test('still refutes a lost update, although it would store an optional field, and a wrong refusal that lacks the ID', () => {
     expect(verdictOf(tickets('id'), [open, close(false)])).toMatch(/^fail/);
     const refusal = { f: 'open', result: { opened: false, reason: 'busy' } };
