@@ -31,7 +31,7 @@ describe('a violation', () => {
   test('has the name, the message, the line and the events', () => {
     const [violation] = checkAlways(({ args }) => assert(args.id !== 2, 'two is\nforbidden')).violations;
     expect(violation).toMatchObject({ rule: 'it-holds', events: [2, 3] });
-    expect(violation.summary).toMatch(/^"It holds!" failed at rules-checker\.test\.ts:\d+: two is forbidden\.$/);
+    expect(violation.summary).toMatch(/^"It holds!" failed at rules-checker\.slow\.test\.ts:\d+: two is forbidden\.$/);
     expect(violation.steps[0].why).toBe('c1 calls order { id: 2 } at n1, which succeeds');
   });
 
@@ -79,7 +79,7 @@ test.each<[string, Always, RegExp]>([
   [
     'throws',
     ({ result }) => result.ids.length,
-    /threw TypeError: .* at rules-checker\.test\.ts:\d+, for "order".*Check/,
+    /threw TypeError: .* at rules-checker\.slow\.test\.ts:\d+, for "order".*Check/,
   ],
   ['is async', async () => assert.fail(), /returned a promise/],
   ['returns false', ({ args }) => args.id === 1, /returned false for "order" \(outcome ok, event 2\)/],
