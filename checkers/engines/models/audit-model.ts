@@ -2,8 +2,8 @@
 
 import { isSameData } from '../../../src/support/data/data-digest.js';
 import { unlessOutOfBudget } from '../../base/search-budget.js';
-import type { LinearizationFailure, SearchDoubt } from '../order/model.js';
-import type { ModelProblem, ModelTask } from './check.js';
+import type { SearchDoubt } from '../order/model.js';
+import type { ModelFailure, ModelProblem, ModelTask } from './check.js';
 import type { GuardedModel } from './guard-model.js';
 import { findMisnamedField } from './misnamed-fields.js';
 import { probeModel } from './model-caller.js';
@@ -13,8 +13,6 @@ import { formatStep } from './step-form.js';
 /** The audit takes this many states or operations from each source, so that it costs a few thousand calls. */
 const SAMPLE_SIZE = 24;
 const MAX_WALK_LENGTH = 200;
-
-export type ModelFailure = Pick<LinearizationFailure<unknown, number>, 'task' | 'states' | 'seen'>;
 
 /** Returns why the failed search of `tasks` may be the model's fault. Throws as the model's guard does if a read changes a state. */
 export function auditModel(
@@ -93,11 +91,13 @@ function findRejectedTimeout(
 /** Applies the operations to the model in turn, whatever their results were, to see whether it is a function of its state. */
 function auditWalk({ guarded, tasks, label }: ModelProblem): SearchDoubt | undefined {
   const { plain, predict, callOf } = guarded;
-  // The reply goes first, because without it a model cannot store a value that the system chose.
-  const stepAnyway = (state: unknown, op: number) =>
-    plain.step(state, op)[0] ?? plain.step(state, asTimedOut(guarded, op))[0];
+  // The call with its reply is tried first, because without it a model cannot store a value that the system chose.
+  const stepWithOrWithoutReply = (state: unknown, op: number) =>
+    probeModel(() => plain.step(state, op))?.[0] ?? plain.step(state, asTimedOut(guarded, op))[0];
   function apply(state: unknown, op: number) {
-    const result = probeModel(() => predict?.(state, op) ?? { expected: null, next: stepAnyway(state, op) });
+    const result = probeModel(
+      () => predict?.(state, op) ?? { expected: null, next: stepWithOrWithoutReply(state, op) },
+    );
     return { expected: result?.expected, next: result?.next ?? state };
   }
   const [initial] = plain.initialStates;

@@ -117,20 +117,24 @@ describe('a model that takes an ID from the reply', () => {
     init: () => ({ open: [], expiries: [] }),
     operations: {
       open({ open, expiries }, _, reply) {
-        if (open.length > 0) return { opened: false };
+        if (open.length > 9 || reply?.isFull) return { opened: false };
         open.push(reply?.[field]);
         if (reply?.expiresAt !== undefined) expiries.push(reply.expiresAt);
         return { opened: true };
       },
-      close: ({ open }, { id }) => ({ known: open.includes(id) }),
+      close: ({ open, expiries }, { id }) => ({ known: open.includes(id), expiry: expiries[0] }),
     },
   });
   const close = (known: boolean): TimedCall => ({ f: 'close', args: { id: 7 }, result: { known } });
   const open: TimedCall = { f: 'open', result: { opened: true, id: 7, version: 1 } };
 
   test('leaves the verdict unknown if it misnames the field', () => {
-    expect(verdictOf(tickets('ticket'), [open, close(true)])).toMatch(
-      /^unknown: .*stores reply\.ticket, which no reply has, and ignores id/,
+    const later = Array.from({ length: 9 }, (_, i) => ({
+      f: 'open',
+      result: { opened: true, id: 10 + i, version: 2 },
+    }));
+    expect(verdictOf(tickets('ticket'), [open, ...later, close(true)])).toMatch(
+      /^unknown: .*reads reply\.ticket, which no reply has, and ignores id/,
     );
   });
 
@@ -147,10 +151,13 @@ describe('a model that takes an ID from the reply', () => {
     expect(verdictOf(model, [open, close(true)])).toMatch(/^pass/);
   });
 
-  test('still refutes a lost update, although it would store an optional field, and a wrong refusal that lacks the ID', () => {
+  test('still refutes a lost update, although it reads optional fields that no reply has', () => {
     expect(verdictOf(tickets('id'), [open, close(false)])).toMatch(/^fail/);
+  });
+
+  test('still refutes a wrong refusal that lacks the ID', () => {
     const refusal = { f: 'open', result: { opened: false, reason: 'busy' } };
-    expect(verdictOf(tickets('id'), [refusal, refusal])).toMatch(/^fail/);
+    expect(verdictOf(tickets('id'), [refusal, close(false), open, close(true)])).toMatch(/^fail/);
   });
 });
 

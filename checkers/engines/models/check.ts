@@ -15,13 +15,15 @@ import { createFindings, type FindingsBuilder, uncheckedFindings } from '../../b
 import { BudgetExhaustedError } from '../../base/search-budget.js';
 import type { LoadedModel } from '../../base/user-model.js';
 import { readModelCalls } from '../../evidence/calls/model-calls.js';
-import type { TimedOp } from '../order/model.js';
+import type { LinearizationFailure, TimedOp } from '../order/model.js';
 import { DEFAULT_SEARCH_LIMITS } from '../order/take-turns.js';
 import { type GuardedModel, guardModel } from './guard-model.js';
 import { BrokenModelError, type ModelAssumptions, WrongAssumptionError } from './model-caller.js';
 
 /** An operation for the search. `operation` is its index in `calls`. */
 export type ModelTask = TimedOp<number>;
+
+export type ModelFailure = Pick<LinearizationFailure<unknown, number>, 'task' | 'states' | 'seen'>;
 
 /** A history and a model, ready for a search. */
 export interface ModelProblem {

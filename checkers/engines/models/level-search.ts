@@ -7,8 +7,7 @@ import type { LinearizationFailure, SearchDoubt, SequentialModel, TimedOp } from
 import type { PartitionSearch } from '../order/partition.js';
 import { searchAnyModel } from '../order/search/search.js';
 import { DEFAULT_SEARCH_LIMITS, searchInTurns } from '../order/take-turns.js';
-import type { ModelFailure } from './audit-model.js';
-import { type ModelProblem, type ModelTask, shareOfVariant } from './check.js';
+import { type ModelFailure, type ModelProblem, type ModelTask, shareOfVariant } from './check.js';
 import type { NumberedModel } from './guard-model.js';
 
 /** A model whose state has all keys. */

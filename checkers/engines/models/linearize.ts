@@ -8,8 +8,8 @@ import { explainWithStates, withGeneralSearch } from '../order/general-partition
 import type { SearchDoubt } from '../order/model.js';
 import { requireObservation } from '../order/observations.js';
 import type { SearchPartition } from '../order/partition.js';
-import { auditModel, type ModelFailure } from './audit-model.js';
-import { type ModelProblem, type ModelTask, shareOfVariant, withoutLostReads } from './check.js';
+import { auditModel } from './audit-model.js';
+import { type ModelFailure, type ModelProblem, type ModelTask, shareOfVariant, withoutLostReads } from './check.js';
 import {
   contrastWithModel,
   describeCircumstances,

@@ -1,20 +1,22 @@
 /** Finds a name that a model's `operations` use, and that the system does not. That is most likely a mistake in the model. */
 
 import { copyData } from '../../../src/support/data/copy-data.js';
-import { isSameData } from '../../../src/support/data/data-digest.js';
 import { fingerprintOf } from '../../../src/support/data/fingerprint.js';
 import { joinWithAnd } from '../../../src/support/text/format-text.js';
-import type { ModelProblem, ModelTask } from './check.js';
+import { unlessOutOfBudget } from '../../base/search-budget.js';
+import { type ModelProblem, type ModelTask, withoutLostReads } from './check.js';
 import type { GuardedModel } from './guard-model.js';
+import { searchLevel } from './level-search.js';
 import { formatModelValue, probeModel } from './model-caller.js';
 import { hasFields, listReplyDifferences, matchesReply } from './reply-differences.js';
 
 /** `stuck` is the call at which a search has failed, and `states` are some that it has reached. Returns a clause. */
 export function findMisnamedField(
-  { guarded, calls, tasks, isImported }: ModelProblem,
+  problem: ModelProblem,
   stuck: ModelTask,
   states: readonly unknown[],
 ): string | undefined {
+  const { guarded, calls, tasks, isImported } = problem;
   const keyOf = ({ operation }: ModelTask) => guarded.partitionOf(calls[operation]);
   const running = tasks.filter(
     (task) => task.invoke <= stuck.end! && task.end! >= stuck.end! && keyOf(task) === keyOf(stuck),
@@ -27,13 +29,13 @@ export function findMisnamedField(
     if (found !== undefined) return found;
   }
   // In a log, `args` has each value under two names.
-  for (const [name, alike] of isImported ? [] : byName) {
-    const found =
-      findUnsentArgument(guarded, name, alike, states) ??
-      findUnreturnedChoice(guarded, name, alike, { running, states });
+  if (isImported) return undefined;
+  for (const [name, alike] of byName) {
+    const found = findUnsentArgument(guarded, name, alike, states);
     if (found !== undefined) return found;
   }
-  return undefined;
+  const earlier = tasks.filter((task) => task.invoke <= stuck.end! && keyOf(task) === keyOf(stuck));
+  return findMisnamedChoice(problem, withoutLostReads(problem, earlier), states);
 }
 
 /** Finds a result that differs only in having another shape than every reply. */
@@ -102,38 +104,78 @@ function findUnsentArgument(
   return `operations.${name} reads the argument "${unsent}", which no request has, and ignores ${joinWithAnd(ignored)}. Correct the name in the model or under "args"`;
 }
 
+/** In the replies to `name`, the model reads the field `missing`, which none has, and ignores `spare`. */
+interface Misnaming {
+  name: string;
+  missing: string;
+  spare: string;
+}
+
+const MAX_MISNAMINGS = 8;
+const SHARE_OF_STEPS = 0.05;
+
 /**
- * Finds a field that the model takes from `reply` and no reply has. That may be an optional field, so it counts only if the value of
- * a field that the model ignores would, in its place, change what the model returns for one of the `running` calls.
+ * Finds a field that the model takes from `reply` and no reply has. That may be an optional field, so it counts only if the search
+ * of `tasks` gets further once the replies have one of their ignored values under that name.
  */
-function findUnreturnedChoice(
+function findMisnamedChoice(
+  problem: ModelProblem,
+  tasks: readonly ModelTask[],
+  states: readonly unknown[],
+): string | undefined {
+  const { callOf, operationOf } = problem.guarded;
+  const suspects = [...Map.groupBy(problem.tasks, ({ op }) => callOf(op).f)]
+    .flatMap(([name, alike]) => listMisnamings(problem.guarded, name, alike, states))
+    .slice(0, MAX_MISNAMINGS);
+  if (suspects.length === 0) return undefined;
+
+  /** Returns the event at which the search fails, Infinity if it finds an order, or -1 if it is undecided. */
+  function findEndOfSearch(searched: readonly ModelTask[]): number {
+    const result = unlessOutOfBudget(() => probeModel(() => searchLevel(problem, searched, SHARE_OF_STEPS)));
+    problem.allowWork(Infinity);
+    if (result?.is === 'refuted') return result.failure.task.end!;
+    return result?.is === 'found' ? Infinity : -1;
+  }
+
+  function correct(task: ModelTask, { name, missing, spare }: Misnaming): ModelTask {
+    const call = callOf(task.op);
+    if (call.f !== name || !hasFields(call.output) || !Object.hasOwn(call.output, spare)) return task;
+    return { ...task, op: operationOf({ ...call, output: { ...call.output, [missing]: call.output[spare] } }) };
+  }
+
+  const own = findEndOfSearch(tasks);
+  // If the original search is undecided within this share, only an order shows progress.
+  const end = own < 0 ? Number.MAX_VALUE : own;
+  const found = suspects.find((suspect) => findEndOfSearch(tasks.map((task) => correct(task, suspect))) > end);
+  return (
+    found &&
+    `operations.${found.name} reads reply.${found.missing}, which no reply has, and ignores ${found.spare}. Correct the name in the model, or add the field to the reply`
+  );
+}
+
+/** Only the updates that the model accepts count, because a wrong refusal rightly lacks the fields of a success. */
+function listMisnamings(
   { callOf, predict }: GuardedModel,
   name: string,
   alike: readonly ModelTask[],
-  { running, states }: { running: readonly ModelTask[]; states: readonly unknown[] },
-): string | undefined {
-  const answered = alike.filter(({ op }) => hasFields(callOf(op).output));
-  const returned = new Set(answered.flatMap(({ op }) => Object.keys(callOf(op).output as object)));
-  const resultsIn = (state: unknown) => running.map(({ op }) => probeModel(() => predict!(state, op))?.expected);
-  const earlier = answered.filter(({ invoke }) => running.some(({ end }) => invoke < end!));
-  for (const { op } of earlier.slice(-SAMPLED_CALLS)) {
-    const output = callOf(op).output as Record<string, unknown>;
+  states: readonly unknown[],
+): Misnaming[] {
+  const outputs = alike.map(({ op }) => callOf(op).output).filter(hasFields);
+  const returned = new Set(outputs.flatMap(Object.keys));
+  const read = new Set<string>();
+  const uncompared = new Set<string>();
+  for (const { op } of alike.filter(({ op }) => hasFields(callOf(op).output)).slice(0, SAMPLED_CALLS))
     for (const state of states) {
-      const predictWith = (reply: object) => probeModel(() => predict!(state, op, { reply }));
-      const read = new Set<string>();
-      const usual = predictWith(watchFields(copyData(output), read));
-      const [unreturned] = read.difference(returned);
-      // A wrong refusal rightly lacks the fields of a success.
-      if (usual === undefined || unreturned === undefined || !matchesReply(usual.expected, usual.actual)) continue;
-      const meant = Object.keys(output).find((field) => {
-        if (read.has(field) || Object.hasOwn(Object(usual.expected), field)) return false;
-        const renamed = predictWith(copyData({ ...output, [unreturned]: output[field] }));
-        if (renamed === undefined || !matchesReply(renamed.expected, renamed.actual)) return false;
-        return !isSameData(resultsIn(renamed.next), resultsIn(usual.next));
-      });
-      if (meant !== undefined)
-        return `operations.${name} stores reply.${unreturned}, which no reply has, and ignores ${meant}. Correct the name in the model, or add the field to the reply`;
+      const own = new Set<string>();
+      const output = callOf(op).output as object;
+      const reply = watchFields(copyData(output), own);
+      const prediction = probeModel(() => predict!(state, op, { reply }));
+      if (prediction === undefined || prediction.next === state) continue;
+      if (!matchesReply(prediction.expected, prediction.actual)) continue;
+      for (const field of own) read.add(field);
+      for (const field of Object.keys(output))
+        if (!Object.hasOwn(Object(prediction.expected), field)) uncompared.add(field);
     }
-  }
-  return undefined;
+  const spares = [...uncompared.difference(read)];
+  return [...read.difference(returned)].flatMap((missing) => spares.map((spare) => ({ name, missing, spare })));
 }

@@ -3,8 +3,7 @@ import type { Header } from '../../../src/history/header.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { isSameData } from '../../../src/support/data/data-digest.js';
 import { unlessOutOfBudget } from '../../base/search-budget.js';
-import type { ModelFailure } from './audit-model.js';
-import type { ModelProblem, ModelTask } from './check.js';
+import type { ModelFailure, ModelProblem, ModelTask } from './check.js';
 import { type LevelResult, searchLevel } from './level-search.js';
 import { probeModel } from './model-caller.js';
 

@@ -77,7 +77,8 @@ async function exploreGenerated(
 
   function planSingleNode(): ScenarioSource | undefined {
     // Another pilot and several whole runs would take longer than all other reruns may.
-    if (hasCostlyRuns || system.nodeCounts?.includes(1) === false) return undefined;
+    if (hasCostlyRuns) return undefined;
+    if (system.nodeCounts?.includes(1) === false) return undefined;
     try {
       const small = restrictSetups(system, { ...request, nodes: '1' });
       const run = runNodePilotOnce(createPilot(small[0]!), faults, request, createSilentContext(context));
