@@ -10,7 +10,7 @@ import { probeModel } from './model-caller.js';
 import { formatModelRequest } from './operations-form.js';
 import { formatStep } from './step-form.js';
 
-/** The audit takes this many states or operations from each source, so that it costs a few thousand calls. */
+/** The audit takes this many states or operations from each source, so that its probes cost a few thousand calls. */
 const SAMPLE_SIZE = 24;
 const MAX_WALK_LENGTH = 200;
 
@@ -40,14 +40,11 @@ export function auditModel(
       const rejected = broken(findRejectedTimeout(guarded, updates, states));
       return isImported ? rejected : (rejected ?? auditWalk(problem) ?? findUnknownChoice(guarded, updates, states));
     }
-    const misnamed = findMisnamedField(
-      problem,
-      tasks.find(({ operation }) => operation === failure.task.operation)!,
-      states,
-    );
-    return (
-      broken(misnamed && `${label}: ${misnamed}`) ?? auditWalk(problem) ?? findUnknownChoice(guarded, updates, states)
-    );
+    // The search for a misnamed field may use up the time, so it runs last. Its message is the more precise one.
+    const other = auditWalk(problem) ?? findUnknownChoice(guarded, updates, states);
+    const stuck = tasks.find(({ operation }) => operation === failure.task.operation)!;
+    const misnamed = unlessOutOfBudget(() => findMisnamedField(problem, stuck, states));
+    return broken(misnamed && `${label}: ${misnamed}`) ?? other;
   });
   problem.allowWork(problem.steps);
   return doubt;

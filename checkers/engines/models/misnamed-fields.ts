@@ -35,7 +35,7 @@ export function findMisnamedField(
     if (found !== undefined) return found;
   }
   const earlier = tasks.filter((task) => task.invoke <= stuck.end! && keyOf(task) === keyOf(stuck));
-  return findMisnamedChoice(problem, withoutLostReads(problem, earlier), states);
+  return findMisnamedReplyField(problem, withoutLostReads(problem, earlier), states);
 }
 
 /** Finds a result that differs only in having another shape than every reply. */
@@ -118,7 +118,7 @@ const SHARE_OF_STEPS = 0.05;
  * Finds a field that the model takes from `reply` and no reply has. That may be an optional field, so it counts only if the search
  * of `tasks` gets further once the replies have one of their ignored values under that name.
  */
-function findMisnamedChoice(
+function findMisnamedReplyField(
   problem: ModelProblem,
   tasks: readonly ModelTask[],
   states: readonly unknown[],
@@ -143,9 +143,9 @@ function findMisnamedChoice(
     return { ...task, op: operationOf({ ...call, output: { ...call.output, [missing]: call.output[spare] } }) };
   }
 
-  const own = findEndOfSearch(tasks);
+  const originalEnd = findEndOfSearch(tasks);
   // If the original search is undecided within this share, only an order shows progress.
-  const end = own < 0 ? Number.MAX_VALUE : own;
+  const end = originalEnd < 0 ? Number.MAX_VALUE : originalEnd;
   const found = suspects.find((suspect) => findEndOfSearch(tasks.map((task) => correct(task, suspect))) > end);
   return (
     found &&
@@ -153,7 +153,7 @@ function findMisnamedChoice(
   );
 }
 
-/** Only the updates that the model accepts count, because a wrong refusal rightly lacks the fields of a success. */
+/** Pairs each missing field with each ignored one. Only accepted updates count, because a wrong refusal lacks the fields of a success. */
 function listMisnamings(
   { callOf, predict }: GuardedModel,
   name: string,
@@ -166,13 +166,13 @@ function listMisnamings(
   const uncompared = new Set<string>();
   for (const { op } of alike.filter(({ op }) => hasFields(callOf(op).output)).slice(0, SAMPLED_CALLS))
     for (const state of states) {
-      const own = new Set<string>();
+      const readByCall = new Set<string>();
       const output = callOf(op).output as object;
-      const reply = watchFields(copyData(output), own);
+      const reply = watchFields(copyData(output), readByCall);
       const prediction = probeModel(() => predict!(state, op, { reply }));
       if (prediction === undefined || prediction.next === state) continue;
       if (!matchesReply(prediction.expected, prediction.actual)) continue;
-      for (const field of own) read.add(field);
+      for (const field of readByCall) read.add(field);
       for (const field of Object.keys(output))
         if (!Object.hasOwn(Object(prediction.expected), field)) uncompared.add(field);
     }
